@@ -23,10 +23,10 @@ import org.failoverdashboard.access.api.ApiKey;
 import org.failoverdashboard.access.api.ApiKeyForm;
 import org.failoverdashboard.access.api.ApiKeyService;
 import org.failoverdashboard.access.api.NewApiKey;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
 import org.failoverdashboard.web.rest.PathIds;
+import org.failoverdashboard.web.rest.RequestBodies;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for managing API keys. */
@@ -64,13 +64,11 @@ public class ApiKeysResource {
               + " 366.")
   @APIResponse(responseCode = "201", description = "The key and its secret")
   public Response create(@Nullable ApiKeyForm form) {
-    if (form == null) {
-      throw new InvalidInputException("", "The request has no body; send name and grants.");
-    }
-    NewApiKey createdKey = keys.create(form, caller.actor());
+    ApiKeyForm body = RequestBodies.require(form, "name and grants");
+    NewApiKey createdKey = keys.create(body, caller.actor());
     return Response.created(
             uri.getAbsolutePathBuilder().path(createdKey.key().id().toString()).build())
-        .header(PermissionHolders.WARNING_HEADER, holders.warningHeader(form.grants()))
+        .header(PermissionHolders.WARNING_HEADER, holders.warningHeader(body.grants()))
         .entity(createdKey)
         .build();
   }

@@ -1,16 +1,13 @@
 package org.failoverdashboard.web.access;
 
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.enterprise.event.Event;
 import jakarta.inject.Inject;
 import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.VisibleClusters;
 import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.time.IdGenerator;
-import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.web.security.AuthenticationEvents;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ApplicationScoped
 public class Authorizer {
-  @Inject private Event<DomainEvent> events;
-  @Inject private IdGenerator idGenerator;
-  @Inject private Time time;
+  @Inject private AuthenticationEvents events;
 
   /**
    * @param operation empty if the permission table has no row
@@ -73,16 +68,7 @@ public class Authorizer {
   public void recordDenial(Actor actor, String action, @Nullable String cluster, String reason) {
     Map<String, Object> payload =
         cluster == null ? Map.of("asked", action) : Map.of("asked", action, "cluster", cluster);
-    events.fire(
-        new DomainEvent(
-            idGenerator.next(),
-            "access",
-            "access.denied",
-            time.now(),
-            actor,
-            null,
-            reason,
-            payload));
+    events.record("access.denied", actor, reason, payload);
   }
 
   /** The result of an authorization check. */

@@ -33,9 +33,7 @@ public class Caller {
    * @throws IllegalStateException on a public path
    */
   public Actor actor() {
-    return identity()
-        .map(Identity::actor)
-        .orElseThrow(() -> new IllegalStateException("The request is not authenticated"));
+    return requireIdentity().actor();
   }
 
   /**
@@ -53,8 +51,7 @@ public class Caller {
    * @throws InvalidInputException if the caller is an API key
    */
   public Identity requireUser() {
-    Identity identity =
-        identity().orElseThrow(() -> new IllegalStateException("The request is not authenticated"));
+    Identity identity = requireIdentity();
     if (!identity.isPerson()) {
       throw new InvalidInputException("", "An API key has no password and no sessions.");
     }
@@ -79,6 +76,11 @@ public class Caller {
   /** Returns the clusters on which the caller has the admin role. */
   public VisibleClusters administeredClusters() {
     return clustersWithAnyRole(PermissionTable.CHANGE_ROLES);
+  }
+
+  Identity requireIdentity() {
+    return identity()
+        .orElseThrow(() -> new IllegalStateException("The request is not authenticated"));
   }
 
   private VisibleClusters clustersWithAnyRole(Set<Role> roles) {

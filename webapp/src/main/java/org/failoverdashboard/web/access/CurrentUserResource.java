@@ -21,10 +21,10 @@ import org.failoverdashboard.access.api.OwnSession;
 import org.failoverdashboard.access.api.OwnSessionService;
 import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.UserService;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
 import org.failoverdashboard.web.rest.PathIds;
+import org.failoverdashboard.web.rest.RequestBodies;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for the caller's own account and sessions. */
@@ -81,13 +81,10 @@ public class CurrentUserResource {
               + " old password counts as a failed sign-in.")
   @APIResponse(responseCode = "204", description = "Changed")
   public void password(@Nullable PasswordForm form) {
-    if (form == null) {
-      throw new InvalidInputException(
-          "", "The request has no body; send old_password and password.");
-    }
+    PasswordForm body = RequestBodies.require(form, "old_password and password");
     password.change(
-        Objects.requireNonNullElse(form.oldPassword(), ""),
-        Objects.requireNonNullElse(form.password(), ""));
+        Objects.requireNonNullElse(body.oldPassword(), ""),
+        Objects.requireNonNullElse(body.password(), ""));
   }
 
   @POST

@@ -20,10 +20,7 @@ public class PrincipalChain {
 
   /** Returns their names. To be safe, a user and a key with the same name are treated as one. */
   public Set<String> names() {
-    Identity identity =
-        caller
-            .identity()
-            .orElseThrow(() -> new IllegalStateException("The request is not authenticated"));
+    Identity identity = caller.requireIdentity();
     return identity.isPerson()
         ? Set.of(identity.name())
         : principalsBehind(identity.name(), keys.all());

@@ -23,9 +23,9 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.User;
 import org.failoverdashboard.access.api.UserForm;
 import org.failoverdashboard.access.api.UserService;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
+import org.failoverdashboard.web.rest.RequestBodies;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for managing users and their permissions. */
@@ -60,8 +60,9 @@ public class UsersResource {
       responseCode = "201",
       description = "Created; the Location header has the user's URL")
   public Response create(@Nullable UserForm form) {
-    userService.create(requireBody(form), caller.actor());
-    User createdUser = person(String.valueOf(requireBody(form).name()));
+    UserForm body = RequestBodies.require(form, "name, password and grants");
+    userService.create(body, caller.actor());
+    User createdUser = person(String.valueOf(body.name()));
     return Response.created(uri.getAbsolutePathBuilder().path(createdUser.name()).build())
         .header(PermissionHolders.WARNING_HEADER, holders.warningHeader(createdUser.grants()))
         .entity(createdUser)
@@ -85,7 +86,8 @@ public class UsersResource {
       description = "Omitted fields are unchanged. All sessions of the user end.")
   @APIResponse(responseCode = "200", description = "The updated user")
   public User change(@PathParam("name") String name, @Nullable UserForm form) {
-    userService.update(name, requireBody(form), caller.actor());
+    userService.update(
+        name, RequestBodies.require(form, "name, password and grants"), caller.actor());
     User updatedUser = person(name);
     response.setHeader(
         PermissionHolders.WARNING_HEADER, holders.warningHeader(updatedUser.grants()));
@@ -106,13 +108,5 @@ public class UsersResource {
   @APIResponse(responseCode = "204", description = "Signed out")
   public void signOut(@PathParam("name") String name) {
     userService.signOutEverywhere(name, caller.actor());
-  }
-
-  private static UserForm requireBody(@Nullable UserForm form) {
-    if (form == null) {
-      throw new InvalidInputException(
-          "", "The request has no body; send name, password and grants.");
-    }
-    return form;
   }
 }

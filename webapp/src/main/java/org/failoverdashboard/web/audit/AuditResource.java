@@ -29,7 +29,6 @@ import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.history.api.audit.AuditCursor;
 import org.failoverdashboard.history.api.audit.AuditLog;
 import org.failoverdashboard.history.api.audit.AuditQuery;
-import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.EventItem;
 import org.failoverdashboard.web.rest.Page;
@@ -99,22 +98,14 @@ public class AuditResource {
       throw new WebApplicationException(Response.Status.SERVICE_UNAVAILABLE);
     }
     try {
-      writeAll(query, auditFormat, out);
+      Writer writer = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
+      writer.write(auditFormat.header());
+      auditLog.<IOException>forEach(
+          query, event -> writer.write(auditFormat.line(EventItem.of(event), json)));
+      writer.flush();
     } finally {
       EXPORT_PERMITS.release();
     }
-  }
-
-  private void writeAll(AuditQuery query, AuditFormat auditFormat, OutputStream out)
-      throws IOException {
-    Writer writer = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
-    writer.write(auditFormat.header());
-    auditLog.<IOException>forEach(query, event -> writer.write(formatLine(auditFormat, event)));
-    writer.flush();
-  }
-
-  private String formatLine(AuditFormat auditFormat, RecordedEvent event) throws IOException {
-    return auditFormat.line(EventItem.of(event), json);
   }
 
   /** The filters of the audit in an address. Read by hand: a bad value is a 400 that says why. */

@@ -3,9 +3,6 @@ package org.failoverdashboard.web.health;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedExecutorService;
 import jakarta.enterprise.context.ApplicationScoped;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +11,7 @@ import javax.sql.DataSource;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
+import org.failoverdashboard.common.postgres.Sql;
 
 /**
  * Checks that the control database responds within a second. Driver errors are omitted, because
@@ -32,9 +30,14 @@ public class ControlDatabaseCheck implements HealthCheck {
 
   @Override
   public HealthCheckResponse call() {
-    Future<Boolean> result = executor.submit(this::ping);
+    Future<?> result =
+        executor.submit(() -> {
+          Sql.execute(database, "SELECT 1");
+          return null;
+        });
     try {
-      return result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS) ? up() : down("no response");
+      result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      return HealthCheckResponse.up("control_database");
     } catch (TimeoutException timeout) {
       result.cancel(true);
       return down("no response within " + TIMEOUT_SECONDS + " s");
@@ -44,17 +47,6 @@ public class ControlDatabaseCheck implements HealthCheck {
       Thread.currentThread().interrupt();
       return down("the server is shutting down");
     }
-  }
-
-  private boolean ping() throws SQLException {
-    try (Connection connection = database.getConnection();
-        Statement statement = connection.createStatement()) {
-      return statement.execute("SELECT 1");
-    }
-  }
-
-  private static HealthCheckResponse up() {
-    return HealthCheckResponse.up("control_database");
   }
 
   private static HealthCheckResponse down(String reason) {

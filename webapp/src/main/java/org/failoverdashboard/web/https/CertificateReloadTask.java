@@ -3,7 +3,6 @@ package org.failoverdashboard.web.https;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
-import jakarta.inject.Inject;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -22,22 +21,13 @@ class CertificateReloadTask {
   @Resource(lookup = "failover/keystore")
   private String store;
 
-  @Inject
-  @Setting.Value(Setting.HTTPS_CERTIFICATE_FILE)
-  private Optional<String> certificates;
-
-  @Inject
-  @Setting.Value(Setting.HTTPS_KEY_FILE)
-  private Optional<String> key;
-
-  @Inject
-  @Setting.Value(Setting.KEYSTORE_PASSWORD)
-  private String password;
-
   private boolean changedInLastRun;
 
   @Produces
-  List<PeriodicTask> tasks() {
+  List<PeriodicTask> tasks(
+      @Setting.Value(Setting.HTTPS_CERTIFICATE_FILE) Optional<String> certificates,
+      @Setting.Value(Setting.HTTPS_KEY_FILE) Optional<String> key,
+      @Setting.Value(Setting.KEYSTORE_PASSWORD) String password) {
     if (certificates.isPresent() != key.isPresent()) {
       LOG.log(
           Level.ERROR,

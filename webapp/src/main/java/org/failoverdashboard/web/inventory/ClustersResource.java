@@ -24,9 +24,6 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
-import org.failoverdashboard.regions.api.edits.InventoryEditor;
-import org.failoverdashboard.regions.api.edits.VersionedForm;
-import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
 import org.jspecify.annotations.Nullable;
@@ -41,9 +38,7 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "Inventory")
 @ApplicationScoped
 public class ClustersResource {
-  @Inject private InventoryEditor editor;
   @Inject private InventoryRequestHandler requestHandler;
-  @Inject private Caller caller;
   @Context private UriInfo uri;
 
   @GET
@@ -51,12 +46,7 @@ public class ClustersResource {
   @Operation(summary = "List clusters by name; passwords are never returned")
   @APIResponse(responseCode = "200", description = "A page of clusters")
   public Page<ClusterForm> clusters(@BeanParam PageQuery page) {
-    return page.byName(
-        editor.clusters().stream()
-            .map(VersionedForm::form)
-            .filter(cluster -> caller.visible().sees(String.valueOf(cluster.name())))
-            .toList(),
-        cluster -> String.valueOf(cluster.name()));
+    return page.byName(requestHandler.visibleClusters(), cluster -> String.valueOf(cluster.name()));
   }
 
   @POST

@@ -14,6 +14,7 @@ import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.web.access.Caller;
+import org.failoverdashboard.web.access.VisibleRegions;
 import org.jspecify.annotations.Nullable;
 
 /** Applies inventory edits on behalf of the caller and looks up stored objects. */
@@ -21,8 +22,23 @@ import org.jspecify.annotations.Nullable;
 public class InventoryRequestHandler {
   @Inject private InventoryEditor editor;
   @Inject private Caller caller;
+  @Inject private VisibleRegions regions;
 
-  List<InventoryChange> apply(InventoryEdit edit, Options options) {
+  public List<RegionForm> visibleRegions() {
+    return editor.regions().stream()
+        .map(VersionedForm::form)
+        .filter(region -> regions.sees(String.valueOf(region.code())))
+        .toList();
+  }
+
+  public List<ClusterForm> visibleClusters() {
+    return editor.clusters().stream()
+        .map(VersionedForm::form)
+        .filter(cluster -> caller.visible().sees(String.valueOf(cluster.name())))
+        .toList();
+  }
+
+  public List<InventoryChange> apply(InventoryEdit edit, Options options) {
     return editor.edit(edit, options, caller.actor());
   }
 

@@ -21,9 +21,7 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
-import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.RegionForm;
-import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.web.access.VisibleRegions;
 import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
@@ -36,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "Inventory")
 @ApplicationScoped
 public class RegionsResource {
-  @Inject private InventoryEditor editor;
   @Inject private InventoryRequestHandler requestHandler;
   @Inject private VisibleRegions visibleRegions;
   @Context private UriInfo uri;
@@ -46,12 +43,7 @@ public class RegionsResource {
   @Operation(summary = "List regions by code")
   @APIResponse(responseCode = "200", description = "A page of regions")
   public Page<RegionForm> regions(@BeanParam PageQuery page) {
-    return page.byName(
-        editor.regions().stream()
-            .map(VersionedForm::form)
-            .filter(region -> visibleRegions.sees(String.valueOf(region.code())))
-            .toList(),
-        region -> String.valueOf(region.code()));
+    return page.byName(requestHandler.visibleRegions(), region -> String.valueOf(region.code()));
   }
 
   @POST

@@ -254,7 +254,9 @@ final class LdapDirectory {
       List<Filter> memberFilters = new ArrayList<>(posixGroupFilters(entry, name));
       memberFilters.addAll(memberFilters(Stream.concat(Stream.of(dn), groups.stream())));
       for (int depth = 0; depth < MAX_GROUP_DEPTH && !memberFilters.isEmpty(); depth++) {
-        Set<String> next = toUser(connection, settings.groupsBelow().get(), memberFilters);
+        Set<String> next =
+            searchDns(
+                connection, settings.groupsBelow().get(), Filter.createORFilter(memberFilters));
         next.removeAll(groups);
         groups.addAll(next);
         memberFilters = memberFilters(next.stream());
@@ -311,11 +313,10 @@ final class LdapDirectory {
         .toList();
   }
 
-  private static Set<String> toUser(LDAPConnection connection, String baseDn, List<Filter> filters)
+  private static Set<String> searchDns(LDAPConnection connection, String baseDn, Filter filter)
       throws LDAPException {
     return connection
-        .search(
-            baseDn, SearchScope.SUB, Filter.createORFilter(filters), SearchRequest.NO_ATTRIBUTES)
+        .search(baseDn, SearchScope.SUB, filter, SearchRequest.NO_ATTRIBUTES)
         .getSearchEntries()
         .stream()
         .map(SearchResultEntry::getDN)
@@ -334,16 +335,8 @@ final class LdapDirectory {
     ByteBuffer.wrap(group)
         .order(ByteOrder.LITTLE_ENDIAN)
         .putInt(group.length - Integer.BYTES, number);
-    return connection
-        .search(
-            domainDn(),
-            SearchScope.SUB,
-            Filter.createEqualityFilter(SID_ATTRIBUTE, group),
-            SearchRequest.NO_ATTRIBUTES)
-        .getSearchEntries()
-        .stream()
-        .map(SearchResultEntry::getDN)
-        .findFirst();
+    Filter filter = Filter.createEqualityFilter(SID_ATTRIBUTE, group);
+    return searchDns(connection, domainDn(), filter).stream().findFirst();
   }
 
   /** Returns the domain part of the user base DN, such as {@code dc=example,dc=com}. */

@@ -166,8 +166,7 @@ final class WebSocketFrame {
    * Outside the heap, from where it is sent: the container would copy it there for each browser.
    */
   private static ByteBuffer deflate(String text) {
-    Deflater deflater = new Deflater(Deflater.DEFAULT_COMPRESSION, true);
-    try {
+    try (Deflater deflater = new Deflater(Deflater.DEFAULT_COMPRESSION, true)) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length() / 4);
       try (DeflaterOutputStream deflaterStream = new DeflaterOutputStream(bytes, deflater)) {
         deflaterStream.write(text.getBytes(StandardCharsets.UTF_8));
@@ -175,8 +174,6 @@ final class WebSocketFrame {
       return ByteBuffer.allocateDirect(bytes.size()).put(bytes.toByteArray()).flip();
     } catch (IOException failure) {
       throw new UncheckedIOException("Could not compress a frame in memory", failure);
-    } finally {
-      deflater.end();
     }
   }
 }

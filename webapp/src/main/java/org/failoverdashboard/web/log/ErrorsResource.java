@@ -10,11 +10,11 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.MediaType;
 import java.util.List;
-import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.web.metrics.Metrics;
 
 /** The REST endpoint for the errors that this instance has logged since startup. */
 @Path("errors")
@@ -28,10 +28,7 @@ public class ErrorsResource {
   void onStartup(@Observes Startup startup, MetricRegistry registry) {
     listener.countBy(
         registry.counter(
-            Metadata.builder()
-                .withName("failover_errors_total")
-                .withDescription("Errors logged by this instance")
-                .build()));
+            Metrics.metadata("failover_errors_total", "Errors logged by this instance")));
   }
 
   @GET

@@ -1,23 +1,22 @@
 package org.failoverdashboard.web.metrics;
 
-import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.event.TransactionPhase;
 import jakarta.inject.Inject;
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.eclipse.microprofile.metrics.Counter;
 import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.web.security.AuthenticationEvents.Rejection;
 
 /** Counts denied access attempts by kind. Every counter exists from startup. */
-@ApplicationScoped
+@SingletonBean
 public class AccessDeniedMetrics {
   /** What was wrong with an attempt. */
   enum Kind {
@@ -38,22 +37,15 @@ public class AccessDeniedMetrics {
           "access.provider.refused", Kind.PROVIDER_REFUSED);
 
   private static final Metadata DENIED_METADATA =
-      Metadata.builder()
-          .withName("failover_access_denied_total")
-          .withDescription("Access attempts denied since startup")
-          .build();
+      Metrics.metadata("failover_access_denied_total", "Access attempts denied since startup");
 
   /** Each once: a registry looks through all it has whenever it is asked for a counter. */
   private final Map<Kind, Counter> denied = new EnumMap<>(Kind.class);
 
-  /** For the container's proxy only. */
-  @SuppressWarnings("NullAway.Init")
-  protected AccessDeniedMetrics() {}
-
   @Inject
   public AccessDeniedMetrics(MetricRegistry registry) {
     for (Kind kind : Kind.values()) {
-      Tag tag = new Tag("kind", kind.name().toLowerCase(Locale.ROOT));
+      Tag tag = new Tag("kind", Metrics.label(kind));
       denied.put(kind, registry.counter(DENIED_METADATA, tag));
     }
   }

@@ -5,7 +5,6 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,11 +12,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
-import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.WalRemovalForecast;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionMoveService;
@@ -32,6 +31,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.web.metrics.Metrics.Gauges;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +50,6 @@ class ClusterMetrics {
   @Inject private MonitoringService monitoring;
   @Inject private RegionMoveService moveService;
   @Inject private Time time;
-  @Inject private WalRemovalMetrics walRemoval;
 
   private final Map<String, GaugeSource> sources = new ConcurrentHashMap<>();
 
@@ -84,7 +83,20 @@ class ClusterMetrics {
           .collect(Collectors.toUnmodifiableSet());
     }
 
-    double nodeValue(NodeId id, ToDoubleFunction<NodeView> value) {
+    /** Returns the gauges of a node, which read its latest view. */
+    Gauges<NodeView> nodeGauges(MetricRegistry registry, NodeView node) {
+      Gauges<GaugeSource> gauges =
+          Metrics.gauges(
+              registry,
+              this,
+              new Tag("cluster", view.name()),
+              new Tag("node", node.name()),
+              new Tag("region", node.region()));
+      return (name, help, value, tags) ->
+          gauges.add(name, help, it -> it.nodeValue(node.id(), value), tags);
+    }
+
+    private double nodeValue(NodeId id, ToDoubleFunction<NodeView> value) {
       return view.nodes().stream()
           .filter(node -> node.id().equals(id))
           .mapToDouble(value)
@@ -106,12 +118,12 @@ class ClusterMetrics {
           MetricRegistry registry = clearRegistry(view.name());
           registerClusterGauges(registry, source);
           view.nodes().forEach(node -> registerNodeGauges(registry, source, node));
-          view.nodes().forEach(node -> walRemoval.register(registry, () -> source.view, node));
+          view.nodes().forEach(node -> registerWalRemovalGauges(registry, source, node));
           view.nodes().stream()
               .map(NodeView::region)
               .filter(regions::add)
               .forEach(this::registerRegionGauge);
-          source.lagGauges = new LagGauges(registry, source, view.name());
+          source.lagGauges = new LagGauges(registry, source);
           source.update(view);
           return source;
         });
@@ -125,16 +137,12 @@ class ClusterMetrics {
 
   /** Of a region in which no server stands any more it goes on to say 0. */
   private void registerRegionGauge(String code) {
-    registries
-        .forScope("regions")
-        .gauge(
-            Metadata.builder()
-                .withName("failover_region_closed")
-                .withDescription("1 if the region is evacuated, otherwise 0")
-                .build(),
-            moveService,
-            it -> toGaugeValue(it.closed().contains(code)),
-            new Tag("region", code));
+    var gauges =
+        Metrics.gauges(registries.forScope("regions"), moveService, new Tag("region", code));
+    gauges.add(
+        "failover_region_closed",
+        "1 if the region is evacuated, otherwise 0",
+        it -> toGaugeValue(it.closed().contains(code)));
   }
 
   private void removeCluster(String cluster) {
@@ -153,49 +161,34 @@ class ClusterMetrics {
   }
 
   private void registerClusterGauges(MetricRegistry registry, GaugeSource cluster) {
-    Tag name = new Tag("cluster", cluster.view.name());
+    var gauges = Metrics.gauges(registry, cluster, new Tag("cluster", cluster.view.name()));
     for (Diagnosis.Kind kind : Diagnosis.Kind.values()) {
-      registerGauge(
-          registry,
+      gauges.add(
           "failover_cluster_diagnosis",
           "1 for the current diagnosis of the cluster, otherwise 0",
-          cluster,
           it -> toGaugeValue(it.view.diagnosis().kind() == kind),
-          name,
-          new Tag("diagnosis", kind.name().toLowerCase(Locale.ROOT)));
+          new Tag("diagnosis", Metrics.label(kind)));
     }
-    registerGauge(
-        registry,
+    gauges.add(
         "failover_cluster_ready",
         "1 if the cluster is ready for automatic failover, otherwise 0",
-        cluster,
         it ->
             readinessService
                 .latest(it.view.id())
                 .map(readiness -> readinessValue(it.view, readiness, predictions::isReady))
-                .orElse(UNKNOWN),
-        name);
-    registerGauge(
-        registry,
+                .orElse(UNKNOWN));
+    gauges.add(
         "failover_cluster_paused",
         "1 while automatic failover is paused",
-        cluster,
-        it -> toGaugeValue(it.view.paused()),
-        name);
-    registerGauge(
-        registry,
+        it -> toGaugeValue(it.view.paused()));
+    gauges.add(
         "failover_cluster_term",
         "How many failovers and switchovers the cluster has had",
-        cluster,
-        it -> (double) it.view.term(),
-        name);
-    registerGauge(
-        registry,
+        it -> it.view.term());
+    gauges.add(
         "failover_cluster_commit_seconds",
         "Commit latency of the last write probe on the primary",
-        cluster,
-        it -> seconds(monitoring.commitTime(it.view.id(), time.nanoTime()).orElse(null)),
-        name);
+        it -> seconds(monitoring.commitTime(it.view.id(), time.nanoTime()).orElse(null)));
   }
 
   /** A node that is stopped for maintenance counts as neither up nor down. */
@@ -204,77 +197,60 @@ class ClusterMetrics {
   }
 
   static void registerNodeGauges(MetricRegistry registry, GaugeSource cluster, NodeView node) {
-    Tag[] tags = {
-      new Tag("cluster", cluster.view.name()),
-      new Tag("node", node.name()),
-      new Tag("region", node.region())
-    };
+    Gauges<NodeView> gauges = cluster.nodeGauges(registry, node);
     if (!isSwitchedOff(node)) {
-      registerGauge(
-          registry,
+      gauges.add(
           "failover_node_up",
           "1 if the server responds, otherwise 0",
-          cluster,
-          it ->
-              it.nodeValue(
-                  node.id(),
-                  now -> toGaugeValue(!now.unresponsive() && now.state() != NodeState.UNKNOWN)),
-          tags);
+          now -> toGaugeValue(!now.unresponsive() && now.state() != NodeState.UNKNOWN));
     }
     for (String role : ROLES) {
-      registerGauge(
-          registry,
+      gauges.add(
           "failover_node_role",
           "1 for the current role of the server, otherwise 0",
-          cluster,
-          it -> it.nodeValue(node.id(), now -> toGaugeValue(now.role().equals(role))),
-          tags[0],
-          tags[1],
-          tags[2],
+          now -> toGaugeValue(now.role().equals(role)),
           new Tag("role", role));
     }
-    registerGauge(
-        registry,
+    gauges.add(
         "failover_node_replication_lag_seconds",
         "Replay lag of the standby in seconds",
-        cluster,
-        it -> it.nodeValue(node.id(), now -> seconds(now.lagTime())),
-        tags);
-    registerGauge(
-        registry,
+        now -> seconds(now.lagTime()));
+    gauges.add(
         "failover_node_replication_lag_bytes",
         "Replay lag of the standby in bytes of WAL",
-        cluster,
-        it -> it.nodeValue(node.id(), now -> now.lagBytes() == null ? UNKNOWN : now.lagBytes()),
-        tags);
-    registerGauge(
-        registry,
+        now -> now.lagBytes() == null ? UNKNOWN : now.lagBytes());
+    gauges.add(
         "failover_node_wal_bytes_per_second",
         "WAL that the primary wrote per second during the last minute",
-        cluster,
-        it ->
-            it.nodeValue(
-                node.id(),
-                now -> now.walBytesPerSecond() == null ? UNKNOWN : now.walBytesPerSecond()),
-        tags);
-    registerGauge(
-        registry,
+        now -> now.walBytesPerSecond() == null ? UNKNOWN : now.walBytesPerSecond());
+    gauges.add(
         "failover_node_probe_seconds",
         "Round-trip time of the last probe",
-        cluster,
-        it -> it.nodeValue(node.id(), now -> seconds(now.roundTrip())),
-        tags);
+        now -> seconds(now.roundTrip()));
   }
 
-  private static void registerGauge(
-      MetricRegistry registry,
-      String name,
-      String help,
-      GaugeSource cluster,
-      Function<GaugeSource, Double> value,
-      Tag... tags) {
-    registry.gauge(
-        Metadata.builder().withName(name).withDescription(help).build(), cluster, value, tags);
+  private void registerWalRemovalGauges(
+      MetricRegistry registry, GaugeSource cluster, NodeView node) {
+    Gauges<NodeView> gauges = cluster.nodeGauges(registry, node);
+    gauges.add(
+        "failover_node_wal_removal_seconds",
+        "Time until the standby can lose the WAL it needs",
+        _ -> walRemoval(cluster.view, node, WalRemovalForecast::remainingMs) / 1e3);
+    gauges.add(
+        "failover_node_wal_remaining_bytes",
+        "How much further the standby may fall behind before it can lose WAL",
+        _ -> walRemoval(cluster.view, node, WalRemovalForecast::remainingBytes));
+  }
+
+  private double walRemoval(
+      ClusterView view, NodeView node, Function<WalRemovalForecast, @Nullable Long> value) {
+    Readiness readiness = readinessService.latest(view.id()).orElse(null);
+    return WalRemovalForecast.of(view, readiness, time.now()).stream()
+        .filter(it -> it.node().equals(node.name()))
+        .findFirst()
+        .map(value)
+        .map(Long::doubleValue)
+        .orElse(UNKNOWN);
   }
 
   /** Readiness does not apply to a monitor-only or standby cluster. */

@@ -6,10 +6,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.TransactionPhase;
 import jakarta.inject.Inject;
 import java.util.List;
-import java.util.Locale;
-import java.util.function.Function;
-import java.util.function.ToDoubleFunction;
-import org.eclipse.microprofile.metrics.Metadata;
+import java.util.function.BooleanSupplier;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.common.ControlDatabase;
@@ -35,87 +32,62 @@ public class FleetMetrics {
   @Inject private IncidentService incidentService;
 
   void register(@Observes @Initialized(ApplicationScoped.class) Object start) {
+    var gauges = Metrics.gauges(registry, live);
     for (NodeState state : NodeState.values()) {
-      registerGauge(
-          "failover_nodes", "Nodes in this state", "state", state, now -> countNodes(now, state));
+      gauges.add(
+          "failover_nodes",
+          "Nodes in this state",
+          now -> countNodes(now, state),
+          new Tag("state", Metrics.label(state)));
     }
     for (Diagnosis.Kind kind : Diagnosis.Kind.values()) {
-      registerGauge(
+      gauges.add(
           "failover_clusters",
           "Clusters with this diagnosis",
-          "diagnosis",
-          kind,
-          now -> countClusters(now, kind));
+          now -> countClusters(now, kind),
+          new Tag("diagnosis", Metrics.label(kind)));
     }
     for (Incident.State state : List.of(Incident.State.RUNNING, Incident.State.BLOCKED)) {
-      registry.gauge(
-          metadata(
-              "failover_incidents_open", "Open incidents; a blocked incident needs an operator"),
-          incidentService,
-          it -> it.running().stream().filter(incident -> incident.state() == state).count(),
-          new Tag("state", state.name().toLowerCase(Locale.ROOT)));
+      gauges.add(
+          "failover_incidents_open",
+          "Open incidents; a blocked incident needs an operator",
+          _ -> incidentService.running().stream().filter(it -> it.state() == state).count(),
+          new Tag("state", Metrics.label(state)));
     }
-    registerReadinessGauges();
+    gauges.add(
+        "failover_clusters_ready",
+        "Clusters that are ready for automatic failover",
+        it -> it.clusters().stream().filter(view -> predictions.isReady(view.id())).count());
+    for (String checkName : readinessService.checks()) {
+      gauges.add(
+          "failover_readiness_findings",
+          "Findings of this readiness check; see docs/reference/rules-and-checks.md",
+          _ -> countFindings(checkName),
+          new Tag("check", checkName));
+    }
     registerDependencyGauge(
-        "control-database",
-        database,
-        it -> it.status().state() == ControlDatabase.State.READY ? 1 : 0);
-    registerDependencyGauge("redis", redis, it -> it.available() ? 1 : 0);
+        "control-database", () -> database.status().state() == ControlDatabase.State.READY);
+    registerDependencyGauge("redis", redis::available);
   }
 
-  private <T> void registerDependencyGauge(
-      String name, T dependency, Function<T, Integer> availability) {
+  private void registerDependencyGauge(String name, BooleanSupplier available) {
     registry.gauge(
-        metadata("failover_dependency_up", "1 if the dependency is reachable, otherwise 0"),
-        dependency,
-        availability,
+        Metrics.metadata("failover_dependency_up", "1 if the dependency is reachable, otherwise 0"),
+        () -> available.getAsBoolean() ? 1 : 0,
         new Tag("dependency", name));
   }
 
-  private void registerReadinessGauges() {
-    registry.gauge(
-        metadata("failover_clusters_ready", "Clusters that are ready for automatic failover"),
-        live,
-        it -> it.clusters().stream().filter(view -> predictions.isReady(view.id())).count());
-    for (String checkName : readinessService.checks()) {
-      registry.gauge(
-          metadata(
-              "failover_readiness_findings",
-              "Findings of this readiness check; see docs/reference/rules-and-checks.md"),
-          readinessService,
-          it -> countFindings(it, checkName),
-          new Tag("check", checkName));
-    }
-  }
-
-  private static long countFindings(ReadinessService readinessService, String checkName) {
+  private long countFindings(String checkName) {
     return readinessService.all().stream()
         .flatMap(readiness -> readiness.findings().stream())
         .filter(finding -> finding.check().equals(checkName))
         .count();
   }
 
-  private static Metadata metadata(String name, String help) {
-    return Metadata.builder().withName(name).withDescription(help).build();
-  }
-
   void onEvent(@Observes(during = TransactionPhase.AFTER_SUCCESS) DomainEvent event) {
     if (event.type().equals("incident.promoted")) {
       registry.counter("failover_promotions_total", new Tag("stream", event.stream())).inc();
     }
-  }
-
-  private void registerGauge(
-      String name,
-      String help,
-      String tag,
-      Enum<?> value,
-      ToDoubleFunction<LiveClusterViews> count) {
-    registry.gauge(
-        metadata(name, help),
-        live,
-        count::applyAsDouble,
-        new Tag(tag, value.name().toLowerCase(Locale.ROOT)));
   }
 
   private static double countNodes(LiveClusterViews live, NodeState state) {

@@ -1,13 +1,9 @@
 package org.failoverdashboard.web.metrics;
 
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
-import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.monitoring.api.views.LagCause;
@@ -42,13 +38,11 @@ final class LagGauges {
 
   private final MetricRegistry registry;
   private final ClusterMetrics.GaugeSource source;
-  private final String cluster;
   private final Map<NodeId, LagCause> exportedCauses = new HashMap<>();
 
-  LagGauges(MetricRegistry registry, ClusterMetrics.GaugeSource source, String cluster) {
+  LagGauges(MetricRegistry registry, ClusterMetrics.GaugeSource source) {
     this.registry = registry;
     this.source = source;
-    this.cluster = cluster;
   }
 
   void update(NodeView node) {
@@ -61,32 +55,29 @@ final class LagGauges {
     Set<String> obsoleteMetrics = cause == null ? METRIC_NAMES : Set.of(CAUSE_METRIC);
     registry.removeMatching((id, _) ->
         obsoleteMetrics.contains(id.getName()) && node.name().equals(id.getTags().get("node")));
+    Metrics.Gauges<NodeView> gauges = source.nodeGauges(registry, node);
     if (cause != null) {
-      registerGauge(
-          node,
+      gauges.add(
           CAUSE_METRIC,
           "1 for the cause of the standby's lag",
           _ -> 1,
-          new Tag("cause", cause.name().toLowerCase(Locale.ROOT)));
+          new Tag("cause", Metrics.label(cause)));
     }
     if (before == null) {
       STAGES.forEach((stage, bytes) ->
-          registerGauge(
-              node,
+          gauges.add(
               STAGE_METRIC,
               "Bytes of WAL that wait at each stage of replication",
               it -> it.lagStages() == null ? Double.NaN : bytes.applyAsLong(it.lagStages()),
               new Tag("stage", stage)));
-      registerGauge(
-          node,
+      gauges.add(
           CATCH_UP_METRIC,
           "Estimated time until the standby catches up; +Inf if it is not catching up",
           it ->
               forecast(it).trend() == Trend.NOT_CATCHING_UP
                   ? Double.POSITIVE_INFINITY
                   : ClusterMetrics.seconds(forecast(it).catchUp()));
-      registerGauge(
-          node,
+      gauges.add(
           PROMOTION_DELAY_METRIC,
           "Estimated time that replay would add to a failover to the standby",
           it -> ClusterMetrics.seconds(forecast(it).failoverDelay()));
@@ -95,22 +86,5 @@ final class LagGauges {
 
   private static LagForecast forecast(NodeView node) {
     return node.lagAnalysis() == null ? LagForecast.UNKNOWN : node.lagAnalysis().forecast();
-  }
-
-  private void registerGauge(
-      NodeView node, String name, String help, ToDoubleFunction<NodeView> value, Tag... extraTags) {
-    Tag[] tags =
-        Stream.concat(
-                Stream.of(
-                    new Tag("cluster", cluster),
-                    new Tag("node", node.name()),
-                    new Tag("region", node.region())),
-                Stream.of(extraTags))
-            .toArray(Tag[]::new);
-    registry.gauge(
-        Metadata.builder().withName(name).withDescription(help).build(),
-        source,
-        it -> it.nodeValue(node.id(), value),
-        tags);
   }
 }

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.eclipse.microprofile.metrics.Counter;
-import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 import org.eclipse.microprofile.metrics.Timer;
@@ -105,12 +103,9 @@ class OutageMetrics {
 
   private Timer outageTimer(Incident.Kind kind, Outcome outcome) {
     return registry.timer(
-        Metadata.builder()
-            .withName("failover_outage")
-            .withDescription("Write downtime by incident kind and outcome")
-            .build(),
-        new Tag("kind", tagValue(kind)),
-        new Tag("outcome", tagValue(outcome)));
+        Metrics.metadata("failover_outage", "Write downtime by incident kind and outcome"),
+        new Tag("kind", Metrics.label(kind)),
+        new Tag("outcome", Metrics.label(outcome)));
   }
 
   private void count(Incident incident, Outcome outcome) {
@@ -123,22 +118,15 @@ class OutageMetrics {
 
   private Counter counter(Series series) {
     return registry.counter(
-        Metadata.builder()
-            .withName("failover_incidents_total")
-            .withDescription("Incidents by cluster, kind and outcome")
-            .build(),
+        Metrics.metadata("failover_incidents_total", "Incidents by cluster, kind and outcome"),
         new Tag("cluster", series.cluster()),
-        new Tag("kind", tagValue(series.kind())),
-        new Tag("outcome", tagValue(series.outcome())));
+        new Tag("kind", Metrics.label(series.kind())),
+        new Tag("outcome", Metrics.label(series.outcome())));
   }
 
   private static Duration outageDuration(Incident incident) {
     Long rto = incident.rtoMs();
     double millis = rto == null ? incident.phases().getLast().elapsedMs() : rto;
     return Duration.ofNanos(Math.round(millis * 1e6));
-  }
-
-  private static String tagValue(Enum<?> value) {
-    return value.name().toLowerCase(Locale.ROOT);
   }
 }

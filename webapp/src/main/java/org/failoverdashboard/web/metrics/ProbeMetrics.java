@@ -1,18 +1,16 @@
 package org.failoverdashboard.web.metrics;
 
-import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.eclipse.microprofile.metrics.Counter;
-import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 import org.eclipse.microprofile.metrics.Timer;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -21,15 +19,11 @@ import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Exports metrics for probe latency and probe failures. */
-@ApplicationScoped
+@SingletonBean
 public class ProbeMetrics {
   private final Map<NodeId, Long> lastCountedNanos = new ConcurrentHashMap<>();
   private final Map<FailureKind, Counter> failures = new EnumMap<>(FailureKind.class);
-  private Timer roundTripTimer;
-
-  /** For the container's proxy only. */
-  @SuppressWarnings("NullAway.Init")
-  protected ProbeMetrics() {}
+  private final Timer roundTripTimer;
 
   @Inject
   public ProbeMetrics(MetricRegistry registry) {
@@ -38,18 +32,11 @@ public class ProbeMetrics {
       failures.put(
           kind,
           registry.counter(
-              Metadata.builder()
-                  .withName("failover_probe_failures_total")
-                  .withDescription("Failed probes")
-                  .build(),
-              new Tag("kind", kind.name().toLowerCase(Locale.ROOT))));
+              Metrics.metadata("failover_probe_failures_total", "Failed probes"),
+              new Tag("kind", Metrics.label(kind))));
     }
     this.roundTripTimer =
-        registry.timer(
-            Metadata.builder()
-                .withName("failover_probe")
-                .withDescription("Round-trip time of successful probes")
-                .build());
+        registry.timer(Metrics.metadata("failover_probe", "Round-trip time of successful probes"));
   }
 
   /** Counts only new observations, because each event contains the whole cluster. */

@@ -22,10 +22,7 @@ public class PushMetrics {
   @Inject
   public PushMetrics(MetricRegistry registry) {
     registry.gauge(
-        Metadata.builder()
-            .withName("failover_websocket_sessions")
-            .withDescription("Open WebSocket sessions")
-            .build(),
+        Metrics.metadata("failover_websocket_sessions", "Open WebSocket sessions"),
         sessions,
         AtomicInteger::get);
     latency =

@@ -3,7 +3,6 @@ package org.failoverdashboard.web.metrics;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import java.time.Instant;
-import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.common.tasks.StepStatus;
@@ -13,10 +12,9 @@ import org.failoverdashboard.common.tasks.StepStatus;
 class TaskMetrics {
   void register(@Observes StepStatus status, MetricRegistry registry) {
     registry.gauge(
-        Metadata.builder()
-            .withName("failover_task_last_success_timestamp_seconds")
-            .withDescription("Unix time at which a periodic task last succeeded")
-            .build(),
+        Metrics.metadata(
+            "failover_task_last_success_timestamp_seconds",
+            "Unix time at which a periodic task last succeeded"),
         status,
         TaskMetrics::lastSuccessSeconds,
         new Tag("task", status.name()));

@@ -13,12 +13,7 @@ import org.failoverdashboard.web.sso.SignInRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /** Maps the claims of a verified ID token to a username and roles. */
-final class OidcClaimMapper {
-  private final OidcSettings settings;
-
-  OidcClaimMapper(OidcSettings settings) {
-    this.settings = settings;
-  }
+record OidcClaimMapper(OidcSettings settings) {
 
   ExternalUser toUser(OidcCodeExchange.VerifiedIdToken verifiedIdToken)
       throws SignInRefusedException {

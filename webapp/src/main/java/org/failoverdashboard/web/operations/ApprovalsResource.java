@@ -17,12 +17,12 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.failover.api.ApprovalService;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.web.access.Authorizer;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.PathIds;
+import org.failoverdashboard.web.rest.RequestBodies;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for approving or denying failovers that require a second user. */
@@ -71,11 +71,7 @@ public class ApprovalsResource {
   @Inject private Authorizer authorizer;
 
   /** Operations awaiting approval. */
-  public record Waiting(List<org.failoverdashboard.failover.api.Operation> items) {
-    public Waiting {
-      items = List.copyOf(items);
-    }
-  }
+  public record Waiting(List<org.failoverdashboard.failover.api.Operation> items) {}
 
   @GET
   @Path("approvals")
@@ -116,7 +112,7 @@ public class ApprovalsResource {
     if (!identity().isPerson()) {
       throw new ForbiddenException("An API key cannot approve an operation. Sign in as a user.");
     }
-    ApprovalForm approval = requireBody(form);
+    ApprovalForm approval = RequestBodies.require(form, "at least a reason");
     approvalService.approve(operation, caller.actor(), approval.bytesAtRisk(), approval.reason());
   }
 
@@ -126,7 +122,10 @@ public class ApprovalsResource {
   @APIResponse(responseCode = "204", description = "Denied")
   @APIResponse(responseCode = "409", ref = "Problem")
   public void deny(@PathParam("id") String id, @Nullable ApprovalForm form) {
-    approvalService.deny(requireOperable(id, "deny"), caller.actor(), requireBody(form).reason());
+    approvalService.deny(
+        requireOperable(id, "deny"),
+        caller.actor(),
+        RequestBodies.require(form, "at least a reason").reason());
   }
 
   /** Checks that the caller may operate the operation's cluster, which the URL does not name. */
@@ -149,12 +148,5 @@ public class ApprovalsResource {
 
   private Identity identity() {
     return caller.identity().orElseThrow();
-  }
-
-  private static ApprovalForm requireBody(@Nullable ApprovalForm form) {
-    if (form == null) {
-      throw new InvalidInputException("", "The request has no body; send at least a reason.");
-    }
-    return form;
   }
 }

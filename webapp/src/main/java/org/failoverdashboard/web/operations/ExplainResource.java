@@ -56,19 +56,7 @@ public class ExplainResource {
       @Nullable String whyFirst,
       @Nullable Long actsInMs,
       @Nullable String writesWait,
-      OutageEstimate estimate) {
-
-    static ExplanationItem from(FailoverPrediction failoverPrediction, OutageEstimate estimate) {
-      return new ExplanationItem(
-          failoverPrediction.cluster().name(),
-          failoverPrediction.losesPrimary(),
-          DecisionItem.of(failoverPrediction.decision()),
-          failoverPrediction.decision().rankingReason(failoverPrediction.cluster().policy()),
-          failoverPrediction.actsIn() == null ? null : failoverPrediction.actsIn().toMillis(),
-          failoverPrediction.writesWait(),
-          estimate);
-    }
-  }
+      OutageEstimate estimate) {}
 
   /**
    * The predicted effect of a region failure.
@@ -112,8 +100,7 @@ public class ExplainResource {
     return inventory
         .cluster(name)
         .flatMap(cluster -> predictionService.primaryLost(cluster.id()))
-        .map(
-            failoverPrediction -> toItem(failoverPrediction, incidentService.recent(MAX_INCIDENTS)))
+        .map(prediction -> toItem(prediction, incidentService.recent(MAX_INCIDENTS)))
         .orElseThrow(() -> new NotFoundException("No cluster called " + name + " is monitored."));
   }
 
@@ -135,21 +122,15 @@ public class ExplainResource {
     List<Incident> incidents = incidentService.recent(MAX_INCIDENTS);
     return new RegionExplanation(
         code,
-        predictionService.regionLost(code).stream()
-            .filter(
-                failoverPrediction -> caller.visible().sees(failoverPrediction.cluster().name()))
-            .map(failoverPrediction -> toItem(failoverPrediction, incidents))
+        affectedClusters(code).stream()
+            .map(prediction -> toItem(prediction, incidents))
             .sorted(Comparator.comparing(ExplanationItem::cluster))
             .toList(),
         RegionComponents.of(code, instanceRegistry.all(), controlRegion, redisRegion));
   }
 
   /** The regions whose failure would have an impact. */
-  public record RegionLosses(List<RegionLoss> items) {
-    public RegionLosses {
-      items = List.copyOf(items);
-    }
-  }
+  public record RegionLosses(List<RegionLoss> items) {}
 
   @GET
   @Path("readiness/regions")
@@ -185,16 +166,21 @@ public class ExplainResource {
 
   private List<FailoverPrediction> affectedClusters(String region) {
     return predictionService.regionLost(region).stream()
-        .filter(failoverPrediction -> caller.visible().sees(failoverPrediction.cluster().name()))
+        .filter(prediction -> caller.visible().sees(prediction.cluster().name()))
         .toList();
   }
 
-  static ExplanationItem toItem(FailoverPrediction failoverPrediction, List<Incident> incidents) {
-    String cluster = failoverPrediction.cluster().name();
+  static ExplanationItem toItem(FailoverPrediction prediction, List<Incident> incidents) {
+    String cluster = prediction.cluster().name();
     List<Incident> similarIncidents =
         incidents.stream().filter(it -> !RegionMovePreview.isPlanned(it)).toList();
-    return ExplanationItem.from(
-        failoverPrediction,
-        OutageEstimate.of(cluster, failoverPrediction.failsOver(), similarIncidents));
+    return new ExplanationItem(
+        cluster,
+        prediction.losesPrimary(),
+        DecisionItem.of(prediction.decision()),
+        prediction.decision().rankingReason(prediction.cluster().policy()),
+        prediction.actsIn() == null ? null : prediction.actsIn().toMillis(),
+        prediction.writesWait(),
+        OutageEstimate.of(cluster, prediction.failsOver(), similarIncidents));
   }
 }

@@ -1,12 +1,12 @@
 package org.failoverdashboard.web.operations;
 
-import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Decision;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Runs drills that inject a real fault into a lab primary or region. Detection and failover run as
  * usual; the incident is only marked as a drill.
  */
-@ApplicationScoped
+@SingletonBean
 public class LabDrillService {
   /** Long enough for a failover, and short enough to wait for the rejoin. */
   private static final Duration DRILL_DURATION = Duration.ofSeconds(30);
@@ -36,13 +36,9 @@ public class LabDrillService {
   /** Other faults leave the primary responsive and cause no failover. */
   private static final Set<String> FAULTS = Set.of("outage", "silence");
 
-  private Inventory inventory;
-  private FaultSimulationService simulationService;
-  private PredictionService predictionService;
-
-  /** For the container's proxy only. */
-  @SuppressWarnings("NullAway.Init")
-  protected LabDrillService() {}
+  private final Inventory inventory;
+  private final FaultSimulationService simulationService;
+  private final PredictionService predictionService;
 
   @Inject
   public LabDrillService(
@@ -125,9 +121,8 @@ public class LabDrillService {
   }
 
   private static Node primary(Cluster drillCluster) {
-    return drillCluster.nodes().stream()
-        .filter(node -> node.id().equals(drillCluster.primary()))
-        .findFirst()
+    return Optional.ofNullable(drillCluster.primary())
+        .flatMap(drillCluster::node)
         .orElseThrow(() ->
             new InventoryConflictException(
                 "", drillCluster.name() + " has no primary that could fail."));

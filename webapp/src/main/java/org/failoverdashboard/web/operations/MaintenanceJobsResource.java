@@ -20,7 +20,6 @@ import org.eclipse.microprofile.openapi.annotations.media.Content;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.failover.api.MaintenanceJob;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
@@ -30,6 +29,7 @@ import org.failoverdashboard.failover.api.MaintenancePlan;
 import org.failoverdashboard.failover.api.NodeVersion;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.PathIds;
+import org.failoverdashboard.web.rest.RequestBodies;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for rolling restarts, standby rebuilds and node versions. */
@@ -84,17 +84,17 @@ public class MaintenanceJobsResource {
       @PathParam("name") String name,
       @HeaderParam("Idempotency-Key") @Nullable String key,
       @Nullable RestartForm form) {
-    RestartForm body = requireBody(form);
+    RestartForm body = RequestBodies.require(form, "at least a reason");
     JobRequest request =
         new JobRequest(
             JobKind.RESTART,
             ReasonValidator.stripped(body.reason()),
             body.target(),
-            isSet(body.switchBack()),
-            isSet(body.pendingOnly()),
-            isSet(body.inPlace()),
+            Boolean.TRUE.equals(body.switchBack()),
+            Boolean.TRUE.equals(body.pendingOnly()),
+            Boolean.TRUE.equals(body.inPlace()),
             OperationRequestParser.parseOverrides(body.override()));
-    return submit(name, request, isSet(body.dryRun()), key);
+    return submit(name, request, Boolean.TRUE.equals(body.dryRun()), key);
   }
 
   @POST
@@ -118,11 +118,11 @@ public class MaintenanceJobsResource {
       @PathParam("node") String node,
       @HeaderParam("Idempotency-Key") @Nullable String key,
       @Nullable RebuildForm form) {
-    RebuildForm body = requireBody(form);
+    RebuildForm body = RequestBodies.require(form, "at least a reason");
     return submit(
         cluster,
         JobRequest.rebuild(node, ReasonValidator.stripped(body.reason())),
-        isSet(body.dryRun()),
+        Boolean.TRUE.equals(body.dryRun()),
         key);
   }
 
@@ -209,17 +209,6 @@ public class MaintenanceJobsResource {
                 .path("clusters/{name}/jobs/{id}")
                 .build(cluster, job.id().toString()))
         .build();
-  }
-
-  private static <T> T requireBody(@Nullable T form) {
-    if (form == null) {
-      throw new InvalidInputException("", "The request has no body; send at least a reason.");
-    }
-    return form;
-  }
-
-  private static boolean isSet(@Nullable Boolean flag) {
-    return flag != null && flag;
   }
 
   private static UUID parseJobId(String id) {

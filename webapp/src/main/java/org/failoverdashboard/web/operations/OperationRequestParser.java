@@ -5,6 +5,7 @@ import java.util.List;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
+import org.failoverdashboard.web.rest.RequestBodies;
 import org.jspecify.annotations.Nullable;
 
 /** Validates and converts the body and headers of an operation request. */
@@ -18,15 +19,13 @@ final class OperationRequestParser {
    */
   static OperationService.Request parse(
       String cluster, Operation.Kind kind, @Nullable OperationForm form) {
-    if (form == null) {
-      throw new InvalidInputException("", "The request has no body; send at least a reason.");
-    }
-    if (form.fault() != null) {
+    OperationForm body = RequestBodies.require(form, "at least a reason");
+    if (body.fault() != null) {
       throw new InvalidInputException(
           "fault", "is valid only for drills: POST /clusters/{name}/drill");
     }
     return new OperationService.Request(
-        cluster, kind, form.target(), parseOverrides(form.override()), form.reason());
+        cluster, kind, body.target(), parseOverrides(body.override()), body.reason());
   }
 
   static List<String> parseOverrides(@Nullable List<@Nullable String> input) {
@@ -43,7 +42,7 @@ final class OperationRequestParser {
   }
 
   static boolean isDryRun(@Nullable OperationForm form) {
-    return form != null && form.dryRun() != null && form.dryRun();
+    return form != null && Boolean.TRUE.equals(form.dryRun());
   }
 
   /**

@@ -164,15 +164,13 @@ public class ReadinessResource {
         live.cluster(name)
             .map(view -> WalRemovalForecast.of(view, assessment.readiness(), time.now()))
             .orElse(List.of());
-    return prediction == null
-        ? ReadinessItem.from(cluster, assessment, null, List.of(), incidents, walRemoval)
-        : ReadinessItem.from(
-            cluster,
-            assessment,
-            ExplainResource.toItem(prediction, incidents),
-            coverage(cluster, assessment.verdict(), incidents),
-            incidents,
-            walRemoval);
+    return ReadinessItem.from(
+        cluster,
+        assessment,
+        prediction == null ? null : ExplainResource.toItem(prediction, incidents),
+        prediction == null ? List.of() : coverage(cluster, assessment.verdict(), incidents),
+        incidents,
+        walRemoval);
   }
 
   private List<FailureCoverage> coverage(

@@ -1,6 +1,5 @@
 package org.failoverdashboard.web.operations;
 
-import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.time.Instant;
@@ -8,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.RegionMove;
@@ -23,19 +23,15 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up region evacuations, failbacks and failures. */
-@ApplicationScoped
+@SingletonBean
 public class RegionMoveFinder {
   /** An incident's id carries the time it was recorded, which can be this long after it began. */
   private static final Duration CORRELATION_WINDOW = Duration.ofMinutes(15);
 
-  private RegionMoveService moveService;
-  private IncidentService incidentService;
-  private Inventory inventory;
-  private Time time;
-
-  /** For the container's proxy only. */
-  @SuppressWarnings("NullAway.Init")
-  protected RegionMoveFinder() {}
+  private final RegionMoveService moveService;
+  private final IncidentService incidentService;
+  private final Inventory inventory;
+  private final Time time;
 
   @Inject
   public RegionMoveFinder(

@@ -22,7 +22,6 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.history.api.incidents.IncidentService;
@@ -32,6 +31,7 @@ import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.PrincipalChain;
 import org.failoverdashboard.web.live.status.SimulationItem;
 import org.failoverdashboard.web.rest.PathIds;
+import org.failoverdashboard.web.rest.RequestBodies;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for region evacuation, failback and drills. */
@@ -154,13 +154,11 @@ public class RegionMovesResource {
       @Nullable String key,
       @Nullable MoveForm form,
       boolean drill) {
-    if (form == null) {
-      throw new InvalidInputException("", "The request has no body; send at least a reason.");
-    }
+    MoveForm body = RequestBodies.require(form, "at least a reason");
     RegionMoveService.Request request =
         new RegionMoveService.Request(
-            kind, code, Boolean.TRUE.equals(form.failureDomain()), form.reason(), drill);
-    if (Boolean.TRUE.equals(form.dryRun())) {
+            kind, code, Boolean.TRUE.equals(body.failureDomain()), body.reason(), drill);
+    if (Boolean.TRUE.equals(body.dryRun())) {
       return Response.ok(
               RegionMovePreview.of(
                   moveService.preview(request), incidentService.recent(MAX_INCIDENTS)))

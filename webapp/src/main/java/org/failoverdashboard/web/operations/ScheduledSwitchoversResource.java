@@ -27,6 +27,7 @@ import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.PrincipalChain;
 import org.failoverdashboard.web.rest.PathIds;
+import org.failoverdashboard.web.rest.RequestBodies;
 import org.failoverdashboard.web.rest.TimestampParser;
 import org.jspecify.annotations.Nullable;
 
@@ -59,11 +60,7 @@ public class ScheduledSwitchoversResource {
   @Context private UriInfo uri;
 
   /** Those to come, the next one first, then the newest that have ended. */
-  public record Page(List<ScheduledSwitchover> items) {
-    public Page {
-      items = List.copyOf(items);
-    }
-  }
+  public record Page(List<ScheduledSwitchover> items) {}
 
   @GET
   @Path("appointments")
@@ -93,16 +90,14 @@ public class ScheduledSwitchoversResource {
       @PathParam("name") String name,
       @HeaderParam("Idempotency-Key") @Nullable String key,
       @Nullable AppointmentForm form) {
-    if (form == null) {
-      throw new InvalidInputException("", "The request has no body; send at least at and reason.");
-    }
+    AppointmentForm body = RequestBodies.require(form, "at least at and reason");
     SwitchoverScheduler.Request request =
         new SwitchoverScheduler.Request(
             name,
-            form.target(),
-            parseStartTime(form.at()),
-            parseWindow(form.windowMinutes()),
-            form.reason());
+            body.target(),
+            parseStartTime(body.at()),
+            parseWindow(body.windowMinutes()),
+            body.reason());
     UUID id =
         switchoverScheduler.schedule(
             request,

@@ -1,8 +1,6 @@
 package org.failoverdashboard.web.page;
 
 import jakarta.enterprise.context.RequestScoped;
-import jakarta.faces.context.ExternalContext;
-import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.time.Instant;
@@ -45,7 +43,7 @@ public class AccessPage {
 
   /** Returns the action selected for the access review, or an empty string. */
   public String getDeed() {
-    return parameter("could");
+    return InventoryPage.requestParameter("could");
   }
 
   public List<String> getDeeds() {
@@ -58,12 +56,7 @@ public class AccessPage {
 
   /** Returns the selected cluster, or an empty string for the entire installation. */
   public String getWhere() {
-    return parameter("on");
-  }
-
-  private static String parameter(String name) {
-    ExternalContext context = FacesContext.getCurrentInstance().getExternalContext();
-    return context.getRequestParameterMap().getOrDefault(name, "");
+    return InventoryPage.requestParameter("on");
   }
 
   public List<String> getClusters() {

@@ -60,13 +60,15 @@ public class AccessUserPage {
     if (!form.validateGrants(holders)) {
       return;
     }
-    applyAndRedirect(() -> {
-      if (name.isEmpty()) {
-        userService.create(read("name", "password", "grants"), caller.actor());
-      } else {
-        userService.update(name, readChanges(), caller.actor());
-      }
-    });
+    form.submit(this::createOrUpdate, LIST_PATH);
+  }
+
+  private void createOrUpdate() {
+    if (name.isEmpty()) {
+      userService.create(read("name", "password", "grants"), caller.actor());
+    } else {
+      userService.update(name, readChanges(), caller.actor());
+    }
   }
 
   private UserForm readChanges() {
@@ -74,20 +76,12 @@ public class AccessUserPage {
   }
 
   public void signOut() {
-    applyAndRedirect(() -> userService.signOutEverywhere(name, caller.actor()));
+    form.submit(() -> userService.signOutEverywhere(name, caller.actor()), LIST_PATH);
   }
 
   public void delete() {
-    if (!name.equals(form.text("confirm"))) {
-      form.addError("confirm", "must be " + name + " to confirm the deletion");
-      return;
-    }
-    applyAndRedirect(() -> userService.delete(name, caller.actor()));
-  }
-
-  private void applyAndRedirect(Runnable edit) {
-    if (form.tryEdit(edit)) {
-      InventoryPage.redirect(LIST_PATH);
+    if (form.confirmsDeletion(name)) {
+      form.submit(() -> userService.delete(name, caller.actor()), LIST_PATH);
     }
   }
 

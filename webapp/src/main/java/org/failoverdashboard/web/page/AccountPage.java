@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.OwnSession;
 import org.failoverdashboard.access.api.OwnSessionService;
@@ -56,19 +55,17 @@ public class AccountPage {
       form.addError("again", "does not match the new password");
       return;
     }
-    applyAndSignOut(
+    form.submit(
         () -> password.change(untrimmedField("old_password"), untrimmedField("password")),
-        SessionEndReason.PASSWORD_CHANGED);
+        SIGN_IN_URL + SessionEndReason.PASSWORD_CHANGED.query());
   }
 
   /** Returns the 100 newest active sessions. */
   public List<OwnSession> getSessions() {
-    List<OwnSession> cachedSessions = sessions;
-    if (cachedSessions == null) {
-      cachedSessions = readSessions();
-      sessions = cachedSessions;
+    if (sessions == null) {
+      sessions = readSessions();
     }
-    return cachedSessions;
+    return sessions;
   }
 
   /**
@@ -102,37 +99,19 @@ public class AccountPage {
   }
 
   public void endSession() {
-    UUID sessionId = selectedSessionId();
-    if (sessionId == null) {
-      form.addError("session", "choose one");
-      return;
-    }
-    if (form.tryEdit(() -> own.end(caller.requireUser(), sessionId))) {
-      InventoryPage.redirect(PAGE_PATH);
-    }
-  }
-
-  private @Nullable UUID selectedSessionId() {
-    return getSessions().stream()
+    getSessions().stream()
         .map(OwnSession::id)
         .filter(id -> id.toString().equals(form.text("session")))
         .findFirst()
-        .orElse(null);
+        .ifPresentOrElse(
+            id -> form.submit(() -> own.end(caller.requireUser(), id), PAGE_PATH),
+            () -> form.addError("session", "choose one"));
   }
 
   public void signOutEverywhere() {
-    applyAndSignOut(
+    form.submit(
         () -> userService.signOutEverywhere(caller.username(), caller.actor()),
-        SessionEndReason.EVERYWHERE);
-  }
-
-  /**
-   * Applies an edit that revokes all sessions of the caller, then redirects to the sign-in page.
-   */
-  private void applyAndSignOut(Runnable edit, SessionEndReason reason) {
-    if (form.tryEdit(edit)) {
-      InventoryPage.redirect(SIGN_IN_URL + reason.query());
-    }
+        SIGN_IN_URL + SessionEndReason.EVERYWHERE.query());
   }
 
   /** Returns the field without trimming it, because spaces are significant in passwords. */

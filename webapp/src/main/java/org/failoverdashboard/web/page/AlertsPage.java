@@ -226,13 +226,13 @@ public class AlertsPage {
   public void save() {
     form.tryEdit(() ->
         channelService.save(
-            formatClause(),
+            channelName(),
             form.read(ChannelForm.class, "type", "address", "secret", "user", "sender", "to"),
             caller.actor()));
   }
 
   /** Uses the default name only while it is free, so that no channel is overwritten by accident. */
-  private String formatClause() {
+  private String channelName() {
     String name = form.text("name");
     if (name != null) {
       return name;

@@ -93,8 +93,6 @@ public class IncidentReportPage {
   }
 
   private void applyAndRedirect(Runnable edit) {
-    if (form.tryEdit(edit)) {
-      InventoryPage.redirect("/incidents/" + id + "/report#notes");
-    }
+    form.submit(edit, "/incidents/" + id + "/report#notes");
   }
 }

@@ -153,9 +153,7 @@ public class InventoryClusterPage {
 
   /** Enables synchronous replication and reloads the page. */
   public void loseNothing() {
-    if (form.tryEdit(this::enableSynchronousReplication)) {
-      InventoryPage.redirect(pagePath());
-    }
+    form.submit(this::enableSynchronousReplication, pagePath());
   }
 
   /** Restores the previous replication settings and lists the changes. */
@@ -187,12 +185,10 @@ public class InventoryClusterPage {
   }
 
   public void delete() {
-    if (!name.equals(form.text("confirm"))) {
-      form.addError("confirm", "must be " + name + " to confirm the deletion");
-      return;
+    if (form.confirmsDeletion(name)) {
+      inventory.save(
+          () -> new InventoryEdit.DeleteCluster(name, form.version()), false, "/inventory");
     }
-    inventory.save(
-        () -> new InventoryEdit.DeleteCluster(name, form.version()), false, "/inventory");
   }
 
   /** Declares a cluster with one node, its primary; standbys are added afterwards. */

@@ -13,6 +13,7 @@ import org.failoverdashboard.alerting.api.ChannelService;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.Options;
+import org.failoverdashboard.web.inventory.InventoryRequestHandler;
 import org.failoverdashboard.web.table.CsvServerList;
 import org.failoverdashboard.web.yaml.ConfigurationDocument;
 import org.failoverdashboard.web.yaml.DocumentDecoder;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 @Named("importPage")
 @RequestScoped
 public class InventoryImportPage {
-  @Inject private InventoryPage inventory;
+  @Inject private InventoryRequestHandler requestHandler;
   @Inject private InventoryEditor editor;
   @Inject private ChannelService channelService;
   @Inject private SubmittedForm form;
@@ -50,9 +51,9 @@ public class InventoryImportPage {
             ConfigurationDocument.of(table.mergeInto(editor.export()), null);
         changes =
             table.withLineNumbers(
-                () -> inventory.edit(document.toEdit(prune, channelService), options));
+                () -> requestHandler.apply(document.toEdit(prune, channelService), options));
       } else {
-        changes = inventory.edit(parseDocument(text).toEdit(prune, channelService), options);
+        changes = requestHandler.apply(parseDocument(text).toEdit(prune, channelService), options);
       }
     });
   }

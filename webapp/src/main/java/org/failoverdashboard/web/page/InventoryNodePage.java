@@ -8,7 +8,6 @@ import jakarta.inject.Named;
 import java.util.List;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
-import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.regions.api.postgres.NodePrivilege;
@@ -36,7 +35,6 @@ public class InventoryNodePage {
     "password_stored"
   };
 
-  @Inject private InventoryEditor editor;
   @Inject private InventoryPage inventory;
   @Inject private SubmittedForm form;
   @Inject private NodePrivilegeService privilegeService;
@@ -56,9 +54,7 @@ public class InventoryNodePage {
       form.getValues().put("role", "standby");
       return;
     }
-    editor.clusters().stream()
-        .filter(versionedForm -> cluster.equals(versionedForm.form().name()))
-        .forEach(this::fillForm);
+    inventory.cluster(cluster).ifPresent(this::fillForm);
   }
 
   private void fillForm(VersionedForm<ClusterForm> versionedForm) {
@@ -93,14 +89,12 @@ public class InventoryNodePage {
   }
 
   public void delete() {
-    if (!node.equals(form.text("confirm"))) {
-      form.addError("confirm", "must be " + node + " to confirm the deletion");
-      return;
+    if (form.confirmsDeletion(node)) {
+      inventory.save(
+          () -> new InventoryEdit.DeleteNode(cluster, node, form.version()),
+          false,
+          clusterPagePath());
     }
-    inventory.save(
-        () -> new InventoryEdit.DeleteNode(cluster, node, form.version()),
-        false,
-        clusterPagePath());
   }
 
   /** Checks the PostgreSQL privileges of the saved user on the node. */

@@ -55,11 +55,10 @@ public class InventoryRegionPage {
   }
 
   public void delete() {
-    if (!code.equals(form.text("confirm"))) {
-      form.addError("confirm", "must be " + code + " to confirm the deletion");
-      return;
+    if (form.confirmsDeletion(code)) {
+      inventory.save(
+          () -> new InventoryEdit.DeleteRegion(code, form.version()), false, "/inventory");
     }
-    inventory.save(() -> new InventoryEdit.DeleteRegion(code, form.version()), false, "/inventory");
   }
 
   private RegionForm readForm() {

@@ -34,11 +34,7 @@ public class PageResolver {
   }
 
   ResolvedPage node(String cluster, String name) {
-    boolean exists =
-        inventory.cluster(cluster).stream()
-            .flatMap(foundCluster -> foundCluster.nodes().stream())
-            .anyMatch(node -> node.name().equals(name));
-    return exists
+    return inventory.cluster(cluster).flatMap(it -> it.node(name)).isPresent()
         ? cluster(cluster)
         : ResolvedPage.missing(
             "There is no node called " + name + " in cluster " + cluster, NOT_FOUND_ADVICE);

@@ -46,12 +46,7 @@ public class SimulatePage {
   }
 
   private static Optional<String> requestParameter(String parameter) {
-    String value =
-        FacesContext.getCurrentInstance()
-            .getExternalContext()
-            .getRequestParameterMap()
-            .get(parameter);
-    return Optional.ofNullable(value).filter(it -> !it.isBlank());
+    return Optional.of(InventoryPage.requestParameter(parameter)).filter(it -> !it.isBlank());
   }
 
   private static Optional<String> unknownFaultMessage() {
@@ -93,9 +88,7 @@ public class SimulatePage {
   }
 
   public void start() {
-    if (form.tryEdit(() -> simulationService.start(readForm(), caller.actor()))) {
-      InventoryPage.redirect("/simulate");
-    }
+    form.submit(() -> simulationService.start(readForm(), caller.actor()), "/simulate");
   }
 
   private SimulationForm readForm() {

@@ -6,6 +6,7 @@ import jakarta.faces.model.SelectItemGroup;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget.OfLink;
@@ -67,11 +68,7 @@ public class SimulationTargets {
   private List<SelectItem> links() {
     List<SelectItem> items = new ArrayList<>();
     for (Cluster cluster : inventory.clusters()) {
-      Node primary =
-          cluster.nodes().stream()
-              .filter(node -> node.id().equals(cluster.primary()))
-              .findFirst()
-              .orElse(null);
+      Node primary = Optional.ofNullable(cluster.primary()).flatMap(cluster::node).orElse(null);
       for (Node node : cluster.nodes()) {
         if (primary != null && node != primary) {
           items.add(

@@ -6,9 +6,12 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.faces.application.FacesMessage;
 import jakarta.faces.component.UIComponent;
+import jakarta.faces.context.ExternalContext;
 import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -187,6 +190,27 @@ public class SubmittedForm {
       addError("grants", warning);
     }
     return warning.isEmpty();
+  }
+
+  /** Checks that the user confirmed a deletion by entering the object's name. */
+  boolean confirmsDeletion(String name) {
+    boolean confirmed = name.equals(text("confirm"));
+    if (!confirmed) {
+      addError("confirm", "must be " + name + " to confirm the deletion");
+    }
+    return confirmed;
+  }
+
+  /** Runs an edit and redirects to the path, or stays on the page and shows the errors. */
+  void submit(Runnable edit, String path) {
+    if (tryEdit(edit)) {
+      ExternalContext context = FacesContext.getCurrentInstance().getExternalContext();
+      try {
+        context.redirect(context.getRequestContextPath() + path);
+      } catch (IOException failure) {
+        throw new UncheckedIOException(failure);
+      }
+    }
   }
 
   /** Runs an edit and reports errors next to their fields. Returns true on success. */

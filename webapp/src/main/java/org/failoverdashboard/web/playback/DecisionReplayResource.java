@@ -24,6 +24,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.web.operations.DecisionItem;
+import org.failoverdashboard.web.rest.RequestBodies;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource that replays recorded decisions under a different policy. */
@@ -62,21 +63,19 @@ public class DecisionReplayResource {
       responseCode = "200",
       description = "The original and the replayed decision at each change")
   public RedecisionItem redecide(@PathParam("name") String name, @Nullable RedecideForm form) {
-    if (form == null) {
-      throw new InvalidInputException("", "The request has no body; send from, to and policy.");
-    }
+    RedecideForm body = RequestBodies.require(form, "from, to and policy");
     Cluster cluster =
         inventory
             .cluster(name)
             .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
-    PolicyForm policy = form.policy();
+    PolicyForm policy = body.policy();
     if (policy == null || policy.equals(PolicyForm.EMPTY)) {
       throw new InvalidInputException("policy", "is empty; name at least one value to change");
     }
     // Validate the policy even if there is nothing to replay.
     policy.over(cluster.policy());
     PastTimeRange pastTimeRange =
-        PastTimeRange.parse(form.from(), form.to(), MAX_RANGE, time.now());
+        PastTimeRange.parse(body.from(), body.to(), MAX_RANGE, time.now());
     DecisionReplay decisionReplay =
         replayService.redecide(
             name, pastTimeRange.from(), pastTimeRange.to(), pastPolicy -> policy.over(pastPolicy));

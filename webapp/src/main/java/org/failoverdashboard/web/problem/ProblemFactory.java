@@ -7,7 +7,9 @@ import java.sql.SQLRecoverableException;
 import java.sql.SQLTransientException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
@@ -19,7 +21,6 @@ import org.failoverdashboard.history.api.incidents.UnknownIncidentException;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.errors.StaleVersionException;
-import org.jspecify.annotations.Nullable;
 
 /** Maps exceptions to problem documents. */
 public final class ProblemFactory {
@@ -40,11 +41,7 @@ public final class ProblemFactory {
           Optional.of(invalidInputProblem(List.of(ParseErrors.explain(parseError))));
       case InventoryConflictException conflict ->
           Optional.of(conflictProblem(conflict.violation()));
-      case NotInInventoryException _ ->
-          Optional.of(Problem.of("not-found", 404, "Not found", message));
-      case UnknownIncidentException _ ->
-          Optional.of(Problem.of("not-found", 404, "Not found", message));
-      case UnknownStreamException _ ->
+      case NotInInventoryException _, UnknownIncidentException _, UnknownStreamException _ ->
           Optional.of(Problem.of("not-found", 404, "Not found", message));
       case StaleVersionException _ ->
           Optional.of(Problem.of("changed-meanwhile", 412, "Version conflict", message));
@@ -53,8 +50,8 @@ public final class ProblemFactory {
       case TooManyAttemptsException _ -> Optional.of(tooMany(message));
       case MissingSecretException _ ->
           Optional.of(Problem.of("missing-secret", 409, "A secret is missing", message));
-      case ControlDatabaseException _ -> Optional.of(unavailableProblem(message));
-      case HistoryUnavailableException _ -> Optional.of(unavailableProblem(message));
+      case ControlDatabaseException _, HistoryUnavailableException _ ->
+          Optional.of(unavailableProblem(message));
       case WebApplicationException web ->
           fromCause(web).or(() -> Optional.of(fromRestException(web)));
       default ->
@@ -67,15 +64,15 @@ public final class ProblemFactory {
 
   /** Returns a problem if any cause shows that the control database is unavailable. */
   static Optional<Problem> findUnavailableProblem(Throwable failure) {
-    @Nullable Throwable cause = failure;
-    for (int depth = 0; cause != null && depth < MAX_CAUSE_DEPTH; depth++) {
-      Optional<Problem> problem = of(cause);
-      if (problem.isPresent() && problem.get().status() == SERVICE_UNAVAILABLE) {
-        return problem;
-      }
-      cause = cause.getCause();
-    }
-    return Optional.empty();
+    return causes(failure)
+        .flatMap(cause -> of(cause).stream())
+        .filter(problem -> problem.status() == SERVICE_UNAVAILABLE)
+        .findFirst();
+  }
+
+  /** Returns the failure and its causes. The depth is limited because causes can form a cycle. */
+  private static Stream<Throwable> causes(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSE_DEPTH);
   }
 
   /** Returns the problem for a throttled request. */
@@ -127,24 +124,20 @@ public final class ProblemFactory {
     int status = failure.getResponse().getStatus();
     String title = failure.getResponse().getStatusInfo().getReasonPhrase();
     String kind = title.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
-    return Problem.of(kind, status, title, adviceForStatus(status).orElse(userMessage(failure)));
+    return Problem.of(kind, status, title, detail(status, failure));
   }
 
-  private static Optional<String> adviceForStatus(int status) {
+  private static String detail(int status, WebApplicationException failure) {
     return switch (status) {
       case 405 ->
-          Optional.of(
-              "This URL does not support the method. The Allow header lists the supported"
-                  + " methods.");
-      case 406 ->
-          Optional.of(
-              "The response is not available in any media type listed in the Accept header.");
+          "This URL does not support the method. The Allow header lists the supported"
+              + " methods.";
+      case 406 -> "The response is not available in any media type listed in the Accept header.";
       case 415 ->
-          Optional.of(
-              "The media type of the body is not supported. Send Content-Type:"
-                  + " application/json. An inventory can also be application/yaml, and a"
-                  + " server list text/csv.");
-      default -> Optional.empty();
+          "The media type of the body is not supported. Send Content-Type:"
+              + " application/json. An inventory can also be application/yaml, and a"
+              + " server list text/csv.";
+      default -> userMessage(failure);
     };
   }
 
@@ -161,14 +154,10 @@ public final class ProblemFactory {
 
   /** Distinguishes an unavailable control database from a statement error. */
   public static boolean isDatabaseUnavailable(Throwable failure) {
-    @Nullable Throwable cause = failure;
-    for (int depth = 0; cause != null && depth < MAX_CAUSE_DEPTH; depth++) {
-      if (cause instanceof SQLException sql) {
-        return isDatabaseUnavailable(sql);
-      }
-      cause = cause.getCause();
-    }
-    return false;
+    return causes(failure)
+        .filter(SQLException.class::isInstance)
+        .limit(1)
+        .anyMatch(cause -> isDatabaseUnavailable((SQLException) cause));
   }
 
   private static boolean isDatabaseUnavailable(SQLException failure) {

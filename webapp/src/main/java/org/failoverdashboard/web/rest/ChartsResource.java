@@ -15,10 +15,12 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.history.api.charts.Chart;
 import org.failoverdashboard.history.api.charts.ChartService;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** The REST endpoint for a node's metrics over time. */
@@ -51,24 +53,13 @@ public class ChartsResource {
           @DefaultValue("false")
           boolean stages,
       @BeanParam RangeQuery range) {
-    Node targetNode = requireNode(cluster, node);
-    RangeQuery.Range requestedRange = range.parse(time.now());
-    return ChartItem.of(
-        cluster,
-        node,
+    NodeId id = requireNode(cluster, node).id();
+    RangeQuery.Range span = range.parse(time.now());
+    Chart chart =
         stages
-            ? chartService.chartWithStages(
-                targetNode.id(),
-                observer,
-                requestedRange.from(),
-                requestedRange.to(),
-                requestedRange.points())
-            : chartService.chart(
-                targetNode.id(),
-                observer,
-                requestedRange.from(),
-                requestedRange.to(),
-                requestedRange.points()));
+            ? chartService.chartWithStages(id, observer, span.from(), span.to(), span.points())
+            : chartService.chart(id, observer, span.from(), span.to(), span.points());
+    return ChartItem.of(cluster, node, chart);
   }
 
   private Node requireNode(String cluster, String node) {

@@ -36,7 +36,7 @@ public final class OpenApiFilter implements OASFilter {
 
   @Override
   public void filterOpenAPI(OpenAPI document) {
-    new ProblemResponses().filterOpenAPI(document);
+    document.getPaths().getPathItems().forEach(ProblemResponses::addTo);
     new SchemaNames(document, load("schema-names.properties")).apply(references);
     var descriptions = new SchemaDescriptions(load("schema-descriptions.properties"));
     document.getComponents().getSchemas().forEach(descriptions::apply);

@@ -3,24 +3,16 @@ package org.failoverdashboard.web.rest;
 import java.util.ArrayList;
 import java.util.List;
 import org.eclipse.microprofile.openapi.OASFactory;
-import org.eclipse.microprofile.openapi.OASFilter;
-import org.eclipse.microprofile.openapi.models.OpenAPI;
 import org.eclipse.microprofile.openapi.models.Operation;
 import org.eclipse.microprofile.openapi.models.PathItem;
 import org.eclipse.microprofile.openapi.models.parameters.Parameter;
 import org.eclipse.microprofile.openapi.models.responses.APIResponses;
 
-/**
- * Adds the common error responses to every operation in the OpenAPI document. It runs during the
- * build; see {@code openapi.properties}.
- */
-public final class ProblemResponses implements OASFilter {
-  @Override
-  public void filterOpenAPI(OpenAPI document) {
-    document.getPaths().getPathItems().forEach(ProblemResponses::addProblemResponses);
-  }
+/** Adds the common error responses to the operations in the OpenAPI document. */
+final class ProblemResponses {
+  private ProblemResponses() {}
 
-  private static void addProblemResponses(String path, PathItem item) {
+  static void addTo(String path, PathItem item) {
     for (Operation operation : item.getOperations().values()) {
       APIResponses responses = operation.getResponses();
       for (String code : errorCodes(path, operation)) {

@@ -60,10 +60,7 @@ public class RangeQuery {
       throw new InvalidInputException(
           "from", "must not be more than " + MAX_RANGE.toDays() + " days before `to`");
     }
-    return new Range(start, end, points());
-  }
-
-  private int points() {
-    return PageQuery.parseWholeNumber("points", points, ChartService.MAX_POINTS);
+    return new Range(
+        start, end, PageQuery.parseWholeNumber("points", points, ChartService.MAX_POINTS));
   }
 }

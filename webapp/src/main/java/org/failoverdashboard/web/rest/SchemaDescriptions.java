@@ -9,12 +9,7 @@ import org.eclipse.microprofile.openapi.models.media.Schema;
  * would make the domain modules depend on OpenAPI, and cannot tell the uses of a generic type
  * apart.
  */
-final class SchemaDescriptions {
-  private final Properties texts;
-
-  SchemaDescriptions(Properties texts) {
-    this.texts = texts;
-  }
+record SchemaDescriptions(Properties texts) {
 
   void apply(String publishedName, Schema schema) {
     if (texts.containsKey(publishedName)) {

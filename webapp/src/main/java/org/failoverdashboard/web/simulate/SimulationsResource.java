@@ -18,13 +18,12 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.VisibleClusters;
-import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.monitoring.api.simulation.SimulationForm;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.live.status.SimulationItem;
 import org.failoverdashboard.web.rest.PathIds;
+import org.failoverdashboard.web.rest.RequestBodies;
 import org.jspecify.annotations.Nullable;
 
 /** REST endpoints for fault simulations. Faults are real in a lab and only displayed elsewhere. */
@@ -39,11 +38,7 @@ public class SimulationsResource {
   @Context private UriInfo uri;
 
   /** All that run; never more than a few. */
-  public record Running(List<SimulationItem> items) {
-    public Running {
-      items = List.copyOf(items);
-    }
-  }
+  public record Running(List<SimulationItem> items) {}
 
   /** How many were ended. */
   public record Ended(int ended) {}
@@ -70,11 +65,8 @@ public class SimulationsResource {
   @APIResponse(responseCode = "201", description = "Started; Location contains the URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response start(@Nullable SimulationForm form) {
-    if (form == null) {
-      throw new InvalidInputException(
-          "", "The request has no body; send fault, target, duration_s and reason.");
-    }
-    SimulationItem simulation = SimulationItem.of(simulationService.start(form, currentActor()));
+    SimulationForm body = RequestBodies.require(form, "fault, target, duration_s and reason");
+    SimulationItem simulation = SimulationItem.of(simulationService.start(body, caller.actor()));
     return Response.created(uri.getAbsolutePathBuilder().path(simulation.id().toString()).build())
         .entity(simulation)
         .build();
@@ -84,7 +76,7 @@ public class SimulationsResource {
   @Operation(summary = "Stop all simulations")
   @APIResponse(responseCode = "200", description = "The number of stopped simulations")
   public Ended stopAll() {
-    return new Ended(simulationService.stopAll(currentActor()));
+    return new Ended(simulationService.stopAll(caller.actor()));
   }
 
   @DELETE
@@ -92,10 +84,6 @@ public class SimulationsResource {
   @Operation(summary = "Stop a simulation")
   @APIResponse(responseCode = "204", description = "Stopped")
   public void stop(@PathParam("id") String id) {
-    simulationService.stop(PathIds.uuid("id", "a simulation's", id), currentActor());
-  }
-
-  private Actor currentActor() {
-    return caller.actor();
+    simulationService.stop(PathIds.uuid("id", "a simulation's", id), caller.actor());
   }
 }

@@ -6,10 +6,7 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import javax.sql.DataSource;
@@ -52,10 +49,6 @@ class ControlDatabaseFailoverDetector {
   @Resource(lookup = "jdbc/control-unpooled", shareable = false)
   private DataSource unpooled;
 
-  @Inject
-  @Setting.Value(Setting.DB_ADDRESS_CHECK_SECONDS)
-  private int seconds;
-
   @Inject private ControlDatabase database;
 
   /**
@@ -65,7 +58,7 @@ class ControlDatabaseFailoverDetector {
   private volatile @Nullable String lastTimeline;
 
   @Produces
-  List<PeriodicTask> tasks() {
+  List<PeriodicTask> tasks(@Setting.Value(Setting.DB_ADDRESS_CHECK_SECONDS) int seconds) {
     if (seconds <= 0) {
       return List.of();
     }
@@ -91,11 +84,7 @@ class ControlDatabaseFailoverDetector {
   }
 
   private static @Nullable String queryTimeline(DataSource server) throws SQLException {
-    try (Connection connection = server.getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(TIMELINE_SQL)) {
-      return row.next() ? row.getString(1) : null;
-    }
+    return Sql.one(server, TIMELINE_SQL, row -> row.getString(1));
   }
 
   private void evictSessions() throws SQLException {

@@ -11,8 +11,11 @@ import org.failoverdashboard.common.postgres.Sql;
  * Configures the control database after migration: runtime privileges, event retention, and space
  * reserved for failovers on a full disk. It also logs whether privileges or only a trigger protect
  * the event store.
+ *
+ * @param owner connects as the table owner
+ * @param appDataSource connects as the runtime role
  */
-final class ControlDatabaseSetup {
+record ControlDatabaseSetup(DataSource owner, DataSource appDataSource) {
   private static final Logger LOG = System.getLogger(ControlDatabaseSetup.class.getName());
   private static final Sql.RowMapper<String> TEXT_MAPPER = row -> row.getString(1);
 
@@ -22,18 +25,6 @@ final class ControlDatabaseSetup {
              or has_table_privilege(oid, 'UPDATE, DELETE, TRUNCATE, TRIGGER')
         from pg_class where oid = 'event'::regclass\
       """;
-
-  private final DataSource owner;
-  private final DataSource appDataSource;
-
-  /**
-   * @param owner connects as the table owner
-   * @param appDataSource connects as the runtime role
-   */
-  ControlDatabaseSetup(DataSource owner, DataSource appDataSource) {
-    this.owner = owner;
-    this.appDataSource = appDataSource;
-  }
 
   /**
    * @param days for how long events are kept

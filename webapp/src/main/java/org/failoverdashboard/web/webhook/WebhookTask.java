@@ -33,34 +33,16 @@ class WebhookTask {
   @Inject private ObjectMapper json;
   @Inject private Time time;
 
-  @Inject
-  @Setting.Value(Setting.WEBHOOK_URL)
-  private Optional<String> address;
-
-  @Inject
-  @Setting.Value(Setting.WEBHOOK_AUTHORIZATION)
-  private Optional<String> authorization;
-
-  @Inject
-  @Setting.Value(Setting.ALERTS_CA_FILE)
-  private Optional<String> authorities;
-
-  @Inject
-  @Setting.Value(Setting.ALERTS_PROXY)
-  private Optional<String> proxy;
-
-  @Inject
-  @Setting.Value(Setting.ALERTS_NO_PROXY)
-  private Optional<String> noProxy;
-
-  @Inject
-  @Setting.Value(Setting.WEBHOOK_EVENTS)
-  private List<String> types;
-
   private long retryAtNanos;
 
   @Produces
-  List<PeriodicTask> tasks() {
+  List<PeriodicTask> tasks(
+      @Setting.Value(Setting.WEBHOOK_URL) Optional<String> address,
+      @Setting.Value(Setting.WEBHOOK_AUTHORIZATION) Optional<String> authorization,
+      @Setting.Value(Setting.ALERTS_CA_FILE) Optional<String> authorities,
+      @Setting.Value(Setting.ALERTS_PROXY) Optional<String> proxy,
+      @Setting.Value(Setting.ALERTS_NO_PROXY) Optional<String> noProxy,
+      @Setting.Value(Setting.WEBHOOK_EVENTS) List<String> types) {
     SSLContext tls =
         TrustedCertificates.sslContext(authorities.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
     OutboundHttp outbound = OutboundHttp.parse(proxy.orElse(""), noProxy.orElse(""));
@@ -69,12 +51,13 @@ class WebhookTask {
         .map(uri ->
             new EventWebhook(URI.create(uri), authorization.orElse(null), tls, outbound, json))
         .map(webhook ->
-            new PeriodicTask("deliver-webhook", Duration.ofSeconds(1), () -> deliver(webhook))
+            new PeriodicTask(
+                    "deliver-webhook", Duration.ofSeconds(1), () -> deliver(webhook, types))
                 .when(() -> database.migrated() && !isAwaitingRetry()))
         .toList();
   }
 
-  private void deliver(EventWebhook webhook) throws IOException {
+  private void deliver(EventWebhook webhook, List<String> types) throws IOException {
     try {
       subscriptions.deliver(
           "webhook", Set.copyOf(types), event -> webhook.accept(event) || retryLater());

@@ -1,5 +1,8 @@
 package org.failoverdashboard.web.live.status;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.time.Duration;
@@ -32,10 +35,9 @@ public class InstanceStatusService {
 
   /** This observer first, the others by name. */
   public List<ObserverStatus> now() {
-    Map<String, List<PeerView>> viewsByPeer = new LinkedHashMap<>();
-    peerViews
-        .all()
-        .forEach(it -> viewsByPeer.computeIfAbsent(it.observer(), _ -> new ArrayList<>()).add(it));
+    Map<String, List<PeerView>> viewsByPeer =
+        peerViews.all().stream()
+            .collect(groupingBy(PeerView::observer, LinkedHashMap::new, toList()));
     List<RunningInstance> running = instanceRegistry.all();
     List<ObserverStatus> statuses = new ArrayList<>();
     statuses.add(localStatus(running));

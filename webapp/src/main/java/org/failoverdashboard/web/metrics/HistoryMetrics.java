@@ -1,13 +1,14 @@
 package org.failoverdashboard.web.metrics;
 
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.eclipse.microprofile.metrics.Counter;
-import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.common.tasks.PeriodicTask;
@@ -15,13 +16,9 @@ import org.failoverdashboard.history.api.charts.SampleBacklog;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.regions.api.edits.QueryCacheStats;
 
-/**
- * Periodically copies totals into MicroProfile counters, which can only be incremented. It runs
- * more often than Prometheus scrapes. A counter's name without {@code _total} must differ from all
- * gauge names, or Prometheus treats both as one family.
- */
+/** Exports metrics for the query cache and for pending and dropped events and samples. */
 @ApplicationScoped
-class CounterUpdateTask {
+class HistoryMetrics {
 
   @Inject private MetricRegistry registry;
   @Inject private QueryCacheStats queries;
@@ -34,6 +31,32 @@ class CounterUpdateTask {
     }
   }
 
+  void register(@Observes Startup startup) {
+    var cache = Metrics.gauges(registry, queries);
+    cache.add("failover_query_cache_hits", "Queries served from the cache", QueryCacheStats::hits);
+    cache.add(
+        "failover_query_cache_misses", "Queries that missed the cache", QueryCacheStats::misses);
+    cache.add(
+        "failover_query_cache_entries", "Entries in the query cache", QueryCacheStats::entries);
+    var events = Metrics.gauges(registry, recording);
+    events.add(
+        "failover_events_waiting",
+        "Events waiting to be written to the control database",
+        it -> it.status().waiting());
+    events.add("failover_events_lost", "Events dropped since startup", it -> it.status().lost());
+    var samples = Metrics.gauges(registry, sampling);
+    samples.add(
+        "failover_samples_waiting",
+        "Samples waiting to be written to the control database",
+        it -> it.status().waiting());
+    samples.add("failover_samples_lost", "Samples dropped since startup", it -> it.status().lost());
+  }
+
+  /**
+   * Periodically copies totals into MicroProfile counters, which can only be incremented. It runs
+   * more often than Prometheus scrapes. A counter's name without {@code _total} must differ from
+   * all gauge names, or Prometheus treats both as one family.
+   */
   @Produces
   PeriodicTask task() {
     String queried = "Cacheable queries by cache result";
@@ -54,8 +77,6 @@ class CounterUpdateTask {
   }
 
   private Total total(String name, String help, LongSupplier counted, Tag... tags) {
-    return new Total(
-        registry.counter(Metadata.builder().withName(name).withDescription(help).build(), tags),
-        counted);
+    return new Total(registry.counter(Metrics.metadata(name, help), tags), counted);
   }
 }
