@@ -25,19 +25,6 @@ public record DeploymentFacts(
     List<HostCheck> hostChecks,
     List<ArchiveGap> archiveGaps) {
 
-  public DeploymentFacts(
-      boolean canRejoin, boolean rejoinsWithNodeName, @Nullable String controlRegion) {
-    this(
-        canRejoin,
-        rejoinsWithNodeName,
-        canRejoin,
-        controlRegion,
-        null,
-        List.of(),
-        List.of(),
-        List.of());
-  }
-
   public DeploymentFacts withClientProblems(List<ClientProblem> problems) {
     return new DeploymentFacts(
         rejoins,

@@ -50,7 +50,8 @@ final class Answers {
 
   private OwnershipRecord ownershipRecord = OwnershipRecord.of(OWN_INSTALLATION);
   private @Nullable ManagerStatus managerStatus;
-  private DeploymentFacts deploymentFacts = new DeploymentFacts(true, true, null);
+  private DeploymentFacts deploymentFacts =
+      new DeploymentFacts(true, true, true, null, null, List.of(), List.of(), List.of());
 
   Answers(TestCluster cluster) {
     this.cluster = cluster;
@@ -147,17 +148,20 @@ final class Answers {
   }
 
   Answers withoutRejoinCommand() {
-    deploymentFacts = new DeploymentFacts(false, false, null);
+    deploymentFacts =
+        new DeploymentFacts(false, false, false, null, null, List.of(), List.of(), List.of());
     return this;
   }
 
   Answers rejoiningWithoutNames() {
-    deploymentFacts = new DeploymentFacts(true, false, null);
+    deploymentFacts =
+        new DeploymentFacts(true, false, true, null, null, List.of(), List.of(), List.of());
     return this;
   }
 
   Answers controlRegion(String region) {
-    deploymentFacts = new DeploymentFacts(true, true, region);
+    deploymentFacts =
+        new DeploymentFacts(true, true, true, region, null, List.of(), List.of(), List.of());
     return this;
   }
 

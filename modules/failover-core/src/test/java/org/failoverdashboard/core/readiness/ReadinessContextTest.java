@@ -52,7 +52,9 @@ class ReadinessContextTest {
   void onlyHighestSeverityBlocksPromotion(Severity severity) {
     ReadinessContext context =
         ReadinessContext.create(
-                cluster.snapshot(), new DeploymentFacts(true, true, null), servers.ownership())
+                cluster.snapshot(),
+                new DeploymentFacts(true, true, true, null, null, List.of(), List.of(), List.of()),
+                servers.ownership())
             .withFindings(
                 List.of(new Finding("any", severity, "beta", "It is so.", "Mend it.", null)));
 

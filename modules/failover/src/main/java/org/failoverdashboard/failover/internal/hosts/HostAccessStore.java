@@ -123,22 +123,17 @@ public final class HostAccessStore implements HostAccessService {
       if (Objects.equals(nodes.get(node.id()), access)) {
         return;
       }
-      Transactions.call(
+      UUID id = node.id().value();
+      Transactions.run(
           database,
           connection -> {
-            int rows =
-                access == null
-                    ? Sql.update(
-                        connection, "delete from host_access where node_id = ?", node.id().value())
-                    : Sql.update(
-                        connection,
-                        SAVE_SQL,
-                        node.id().value(),
-                        access.user(),
-                        access.port(),
-                        String.join("\n", access.hostKeys()));
+            if (access == null) {
+              Sql.update(connection, "delete from host_access where node_id = ?", id);
+            } else {
+              String hostKeys = String.join("\n", access.hostKeys());
+              Sql.update(connection, SAVE_SQL, id, access.user(), access.port(), hostKeys);
+            }
             events.append(connection, List.of(event));
-            return rows;
           });
       emitter.publish(event);
       refresh();

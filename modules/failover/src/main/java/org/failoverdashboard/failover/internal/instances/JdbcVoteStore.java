@@ -1,12 +1,8 @@
 package org.failoverdashboard.failover.internal.instances;
 
 import jakarta.inject.Inject;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +11,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.plan.FailoverLogException;
@@ -78,23 +75,19 @@ public final class JdbcVoteStore implements Voters {
   public List<InstanceVote> castAndRead(ClusterId cluster, NodeId nodeId, Diagnosis diagnosis)
       throws FailoverLogException {
     UUID id = cluster.value();
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(CAST_AND_READ_SQL)) {
-      statement.setObject(1, id);
-      statement.setString(2, instanceName);
-      statement.setObject(3, nodeId.value());
-      statement.setString(4, diagnosis.kind().name());
-      statement.setObject(5, id);
-      statement.setString(6, instanceName);
-      statement.setObject(7, nodeId.value());
-      statement.setLong(8, MAX_VOTE_AGE.toMillis());
-      List<InstanceVote> votes = new ArrayList<>();
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          votes.add(new InstanceVote(row.getString(1), Diagnosis.Kind.valueOf(row.getString(2))));
-        }
-      }
-      return votes;
+    try {
+      return Sql.list(
+          database,
+          CAST_AND_READ_SQL,
+          row -> new InstanceVote(row.getString(1), Diagnosis.Kind.valueOf(row.getString(2))),
+          id,
+          instanceName,
+          nodeId.value(),
+          diagnosis.kind().name(),
+          id,
+          instanceName,
+          nodeId.value(),
+          MAX_VOTE_AGE.toMillis());
     } catch (SQLException failure) {
       throw unavailable(failure);
     }
@@ -102,17 +95,14 @@ public final class JdbcVoteStore implements Voters {
 
   @Override
   public Set<ClusterId> suspected() throws FailoverLogException {
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(SUSPECTED_CLUSTERS_SQL)) {
-      statement.setString(1, instanceName);
-      statement.setLong(2, MAX_VOTE_AGE.toMillis());
-      Set<ClusterId> clusters = new HashSet<>();
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          clusters.add(new ClusterId(row.getObject(1, UUID.class)));
-        }
-      }
-      return clusters;
+    try {
+      return new HashSet<>(
+          Sql.list(
+              database,
+              SUSPECTED_CLUSTERS_SQL,
+              row -> new ClusterId(row.getObject(1, UUID.class)),
+              instanceName,
+              MAX_VOTE_AGE.toMillis()));
     } catch (SQLException failure) {
       throw unavailable(failure);
     }
@@ -120,17 +110,12 @@ public final class JdbcVoteStore implements Voters {
 
   /** Returns all registered instances, including unresponsive ones. */
   public List<SnapshotFactory.KnownInstance> observers() throws SQLException {
-    List<SnapshotFactory.KnownInstance> instances = new ArrayList<>();
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(INSTANCES_SQL);
-        ResultSet row = statement.executeQuery()) {
-      while (row.next()) {
-        instances.add(
+    return Sql.list(
+        database,
+        INSTANCES_SQL,
+        row ->
             new SnapshotFactory.KnownInstance(
                 row.getString(1), row.getString(2), row.getBoolean(3)));
-      }
-    }
-    return instances;
   }
 
   private static FailoverLogException unavailable(SQLException failure) {

@@ -1,11 +1,10 @@
 package org.failoverdashboard.failover.internal.instances;
 
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.supervise.fleet.LocalLeaseState;
 
@@ -72,28 +71,15 @@ public final class LeaderLease extends LocalLeaseState {
   /** Takes the lease or holds it longer. */
   public void renew() throws SQLException {
     long startNanos = time.nanoTime();
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(RENEW_SQL)) {
-      statement.setString(1, NAME);
-      statement.setString(2, holder);
-      statement.setLong(3, ttl.toMillis());
-
-      try (ResultSet row = statement.executeQuery()) {
-        recordRenewal(startNanos, row.next() ? row.getLong(1) : 0);
-      }
-    }
+    List<Long> tokens =
+        Sql.list(database, RENEW_SQL, row -> row.getLong(1), NAME, holder, ttl.toMillis());
+    recordRenewal(startNanos, tokens.isEmpty() ? 0 : tokens.getFirst());
   }
 
   /** Releases the lease, so that another instance can take it at once. */
   public void release() throws SQLException {
     recordRenewal(time.nanoTime(), 0);
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement =
-            connection.prepareStatement(
-                "update lease set expires_at = clock_timestamp() where name = ? and holder = ?")) {
-      statement.setString(1, NAME);
-      statement.setString(2, holder);
-      statement.executeUpdate();
-    }
+    String sql = "update lease set expires_at = clock_timestamp() where name = ? and holder = ?";
+    Sql.update(database, sql, NAME, holder);
   }
 }

@@ -153,16 +153,14 @@ public final class LostTransactionStore implements LostTransactionService {
 
   @Override
   public List<LostTransactionReport> reports(UUID incident) {
-    try {
+    return SqlErrors.unchecked(() -> {
       boolean lossless = isLossExcluded(incident);
       return Sql.list(
           database,
           REPORTS_SQL,
           row -> readSummary(row, lossless).report(row.getBoolean(3)),
           incident);
-    } catch (SQLException failure) {
-      throw SqlErrors.translate(failure);
-    }
+    });
   }
 
   @Override
@@ -204,12 +202,7 @@ public final class LostTransactionStore implements LostTransactionService {
             "downloaded the %s rows of %s"
                 .formatted(rows.lossExcluded() ? "unacknowledged" : "lost", table),
             Map.of("incident", incident.toString(), "table", table, "rows", rows.rows().size()));
-    Transactions.call(
-        database,
-        connection -> {
-          events.append(connection, List.of(event));
-          return event;
-        });
+    Transactions.run(database, connection -> events.append(connection, List.of(event)));
     emitter.publish(event);
   }
 

@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.internal.readiness;
 
-import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
+import static org.failoverdashboard.common.postgres.Sql.execute;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
 import java.lang.System.Logger;

@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.internal.readiness;
 
-import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
+import static org.failoverdashboard.common.postgres.Sql.execute;
 
 import jakarta.inject.Inject;
 import java.lang.System.Logger;
@@ -144,9 +144,11 @@ public final class OwnershipMarkerWriter {
     return Transactions.call(
         connection,
         _ -> {
-          execute(connection, "set transaction read write");
-          execute(connection, "set local synchronous_commit = local");
-          execute(connection, LOCK_SQL);
+          execute(
+              connection,
+              "set transaction read write",
+              "set local synchronous_commit = local",
+              LOCK_SQL);
           String unchanged =
               NodeSql.text(
                   connection,

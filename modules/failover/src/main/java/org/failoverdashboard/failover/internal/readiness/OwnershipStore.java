@@ -124,7 +124,7 @@ public final class OwnershipStore {
   /** Stores a takeover together with its event. */
   public void recordTakeover(ClusterId cluster, int takeoverCount, DomainEvent event)
       throws SQLException {
-    Transactions.call(
+    Transactions.run(
         database,
         connection -> {
           Sql.update(
@@ -136,7 +136,6 @@ public final class OwnershipStore {
               event.actor().name(),
               event.reason());
           events.append(connection, List.of(event));
-          return event;
         });
     read();
   }

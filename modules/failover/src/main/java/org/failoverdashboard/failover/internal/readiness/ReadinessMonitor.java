@@ -87,7 +87,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
    * @param away the nodes that were unavailable
    * @param problems see {@link RecoveryChecks#observedProblems}
    * @param whole whether it was healthy before and after the check
-   * @param told the findings already recorded as events
+   * @param reported the findings already recorded as events
    */
   private record Known(
       Cluster cluster,
@@ -96,7 +96,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       boolean whole,
       OwnershipResolver acts,
       Readiness readiness,
-      List<Finding> told) {}
+      List<Finding> reported) {}
 
   private volatile Function<ClusterId, List<ClientProblem>> clientProblems = _ -> List.of();
   private volatile Supplier<Map<NodeId, String>> slotNames = Map::of;
@@ -330,11 +330,13 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     return Optional.ofNullable(known.get(cluster)).map(Known::acts);
   }
 
+  private List<ServerInspection> lastInspections(ClusterId cluster) {
+    return ownership(cluster).map(OwnershipResolver::servers).orElse(List.of());
+  }
+
   /** Returns the logical slots of each node at the last check. */
   public List<LogicalSlotState> logicalSlots(ClusterId cluster) {
-    return ownership(cluster).map(OwnershipResolver::servers).orElse(List.of()).stream()
-        .map(ServerInspection::logicalSlots)
-        .toList();
+    return lastInspections(cluster).stream().map(ServerInspection::logicalSlots).toList();
   }
 
   /** Sets the source of archive gaps, which must not block. */
@@ -344,8 +346,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   /** Returns whether any node had WAL archiving configured at the last check. */
   public boolean archives(ClusterId cluster) {
-    return ownership(cluster).map(OwnershipResolver::servers).orElse(List.of()).stream()
-        .anyMatch(ServerInspection::archives);
+    return lastInspections(cluster).stream().anyMatch(ServerInspection::archives);
   }
 
   /** Drops the cached result, so that the cluster is checked again soon. */
@@ -410,8 +411,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     if (last.watchedOnly() || cluster.nodes().stream().noneMatch(blocked)) {
       return last.afterPrimaryFailure();
     }
-    List<ServerInspection> previousInspections =
-        ownership(cluster.id()).map(OwnershipResolver::servers).orElse(List.of());
+    List<ServerInspection> previousInspections = lastInspections(cluster.id());
     Function<Node, ServerInspection> inspection =
         node ->
             previousInspections.stream()
@@ -429,8 +429,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   /** A newly configured Patroni takes effect before the next check. */
   private Readiness readinessForNewManager(ClusterObserved observed) {
-    List<ServerInspection> servers =
-        ownership(clusterId(observed)).map(OwnershipResolver::servers).orElse(List.of());
+    List<ServerInspection> servers = lastInspections(clusterId(observed));
     ManagerStatus unqueriedStatus =
         ManagerStatus.unresponsive(
             managerClient.manager(clusterId(observed)),
@@ -541,33 +540,6 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     Cluster cluster = observed.observations().cluster();
     boolean healthy =
         isHealthy(observed) && isHealthy(monitoring.cluster(clusterId(observed)).orElse(observed));
-    if (before == null) {
-      return new Known(
-          cluster,
-          ServerInspector.unavailableNodes(observed),
-          RecoveryChecks.observedProblems(observed.observations()),
-          healthy,
-          ownership,
-          now,
-          now.findings());
-    }
-    List<Finding> last = before.readiness().findings();
-    List<Finding> newFindings =
-        now.findings().stream()
-            .filter(finding ->
-                containsFinding(last, finding) && !containsFinding(before.told(), finding))
-            .toList();
-    List<Finding> resolvedFindings =
-        before.told().stream()
-            .filter(finding ->
-                !containsFinding(last, finding) && !containsFinding(now.findings(), finding))
-            .toList();
-    if (!newFindings.isEmpty() || !resolvedFindings.isEmpty()) {
-      recordChange(cluster, now, newFindings, resolvedFindings);
-    }
-    List<Finding> reportedFindings = new ArrayList<>(before.told());
-    reportedFindings.removeAll(resolvedFindings);
-    reportedFindings.addAll(newFindings);
     return new Known(
         cluster,
         ServerInspector.unavailableNodes(observed),
@@ -575,7 +547,29 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         healthy,
         ownership,
         now,
-        List.copyOf(reportedFindings));
+        before == null ? now.findings() : reportChanges(cluster, before, now));
+  }
+
+  /** Returns the findings that are reported after this check. */
+  private List<Finding> reportChanges(Cluster cluster, Known before, Readiness now) {
+    List<Finding> last = before.readiness().findings();
+    List<Finding> newFindings =
+        now.findings().stream()
+            .filter(finding ->
+                containsFinding(last, finding) && !containsFinding(before.reported(), finding))
+            .toList();
+    List<Finding> resolvedFindings =
+        before.reported().stream()
+            .filter(finding ->
+                !containsFinding(last, finding) && !containsFinding(now.findings(), finding))
+            .toList();
+    if (!newFindings.isEmpty() || !resolvedFindings.isEmpty()) {
+      recordChange(cluster, now, newFindings, resolvedFindings);
+    }
+    List<Finding> reportedFindings = new ArrayList<>(before.reported());
+    reportedFindings.removeAll(resolvedFindings);
+    reportedFindings.addAll(newFindings);
+    return List.copyOf(reportedFindings);
   }
 
   private static boolean containsFinding(List<Finding> findings, Finding finding) {

@@ -70,13 +70,13 @@ final class ReadinessQueries {
   private static final Map<Kind, String> QUERIES = new EnumMap<>(Kind.class);
 
   static {
-    collectFacts(
+    QUERIES.put(
         Kind.SERVER,
         """
         select case when pg_is_in_recovery() then 'standby' else 'primary' end,
           current_setting('server_version_num'), quote_ident(current_user)
         """);
-    collectFacts(
+    QUERIES.put(
         Kind.SETTING,
         """
         select name,
@@ -85,11 +85,11 @@ final class ReadinessQueries {
         from pg_settings where name in ('%s')
         """
             .formatted(String.join("', '", ServerInspection.SETTINGS)));
-    collectFacts(
+    QUERIES.put(
         Kind.DATABASE,
         "select quote_ident(current_database()), pg_postmaster_start_time()::text, ''");
     // It goes before ALTER SYSTEM: PostgreSQL manual, 19.1.4 "Parameter Interaction via the Shell".
-    collectFacts(
+    QUERIES.put(
         Kind.COMMAND_LINE,
         """
         select name,
@@ -98,7 +98,7 @@ final class ReadinessQueries {
           name in ('default_transaction_read_only', 'primary_conninfo', 'synchronous_standby_names')
           or name = 'synchronous_commit' and setting in ('off', 'local'))
         """);
-    collectFacts(
+    QUERIES.put(
         Kind.REPLAY,
         """
         select wait_event,
@@ -113,14 +113,14 @@ final class ReadinessQueries {
         from pg_stat_activity where backend_type = 'startup'
         """
             .formatted(ReplayProgress.RESTORE_COMMAND_WAIT, ReplayProgress.CONFLICT_REGEX));
-    collectFacts(
+    QUERIES.put(
         Kind.RECEIVER,
         "select %s, sender_host, sender_port::text from pg_stat_wal_receiver where status is distinct from 'connecting'"
             .formatted(Receiver.NAME));
-    collectFacts(
+    QUERIES.put(
         Kind.SENDER, "select application_name, state, host(client_addr) from pg_stat_replication");
     // As Quiescing counts them.
-    collectFacts(
+    QUERIES.put(
         Kind.SUPERUSER_SESSION,
         """
         select usename::text, application_name, pid::text
@@ -128,21 +128,21 @@ final class ReadinessQueries {
         where backend_type = 'client backend' and pid <> pg_backend_pid()
           and not (usename = session_user and application_name = 'failover-dashboard')
         """);
-    collectFacts(
+    QUERIES.put(
         Kind.SLOT,
         """
         select slot_name::text, case when restart_lsn is null then 'keeps nothing' end,
           case when active and not temporary then 'used' end
         from pg_replication_slots where slot_type = 'physical'
         """);
-    collectFacts(
+    QUERIES.put(
         Kind.SLOT_RETENTION,
         """
         select slot_name::text, pg_wal_lsn_diff(restart_lsn, '0/0')::bigint::text,
           extract(epoch from now() - (to_jsonb(s) ->> 'inactive_since')::timestamptz)::bigint::text
         from pg_replication_slots s where slot_type = 'physical' and restart_lsn is not null
         """);
-    collectFacts(
+    QUERIES.put(
         Kind.CLIENT,
         """
         select distinct host(client_addr), '', '' from pg_stat_activity
@@ -151,7 +151,7 @@ final class ReadinessQueries {
           and application_name !~ '^failover-dashboard$|slotsync worker$'
         """);
     // The status is that of the last command: "|| false" or a pipe hides the one of ssh.
-    collectFacts(
+    QUERIES.put(
         Kind.FATAL_COMMAND,
         """
         select name, '', '' from pg_settings
@@ -161,7 +161,7 @@ final class ReadinessQueries {
             or setting ~ '\\mexit\\s+(12[6-9]|1[3-9]\\d|2\\d\\d)\\M')
         """);
     // The library's own version, whatever the locale; "C" and its like sort by bytes.
-    collectFacts(
+    QUERIES.put(
         Kind.LOCALES,
         """
         select pg_collation_actual_version(oid), '', '' from pg_collation
@@ -171,7 +171,7 @@ final class ReadinessQueries {
         limit 1
         """);
     // What a standby copied from its primary is dropped there: slot.c, ReplicationSlotDrop.
-    collectFacts(
+    QUERIES.put(
         Kind.LOST_SLOT,
         """
         select slot_name::text, coalesce(to_jsonb(s) ->> 'invalidation_reason', 'lost'), ''
@@ -180,7 +180,7 @@ final class ReadinessQueries {
           and not (pg_is_in_recovery() and coalesce((to_jsonb(s) ->> 'synced')::bool, false))
         """
             .formatted(JdbcReplicationSlots.INVALIDATED_CONDITION));
-    collectFacts(
+    QUERIES.put(
         Kind.XMIN_SLOT,
         """
         select slot_name::text, coalesce(xmin, catalog_xmin)::text, '' from pg_replication_slots
@@ -189,7 +189,7 @@ final class ReadinessQueries {
     // Ready on a standby: PostgreSQL manual, 29.3 "Logical Replication Failover". The extension
     // pg_failover_slots, for versions before that, has a slot active there until it is (its README,
     // "How to check the standby is ready").
-    collectFacts(
+    QUERIES.put(
         Kind.LOGICAL_SLOT,
         """
         select slot_name::text, database::text,
@@ -201,36 +201,36 @@ final class ReadinessQueries {
         from pg_replication_slots s where slot_type = 'logical' and not temporary
         """
             .replace("{invalidated}", JdbcReplicationSlots.INVALIDATED_CONDITION));
-    collectFacts(
+    QUERIES.put(
         Kind.SUBSCRIPTION,
         "select subname::text, datname::text, remedy from (%s) s"
             .formatted(FencingStandbyNames.ALL_SUBSCRIPTIONS_SQL));
-    collectFacts(
+    QUERIES.put(
         Kind.UNHELD_ROLE,
         "select owner, remedy, '' from (%s) u".formatted(FencingStandbyNames.BYPASSING_OWNERS_SQL));
-    collectFacts(
+    QUERIES.put(
         Kind.LOOSE_ROLE,
         "select owner, remedy, '' from (%s) l"
             .formatted(FencingStandbyNames.ASYNCHRONOUS_OWNERS_SQL));
 
-    collectFacts(
+    QUERIES.put(
         Kind.POSITION,
         """
         select pg_wal_lsn_diff(greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()),
           '0/0')::bigint::text, '', ''
         where pg_is_in_recovery()
         """);
-    collectFacts(
+    QUERIES.put(
         Kind.PREPARED,
         "select replace(gid, '''', ''''''), database::text, '' from pg_prepared_xacts");
-    collectFacts(
+    QUERIES.put(
         Kind.PASSWORD_END,
         """
         select rolname::text, rolvaliduntil::date::text, '' from pg_roles
         where rolvaliduntil < now() + interval '30 days'
           and (rolname = session_user or rolname in (select usename from pg_stat_replication))
         """);
-    collectFacts(
+    QUERIES.put(
         Kind.ARCHIVE_FAILURE,
         """
         select last_failed_wal, last_failed_time::timestamptz(0)::text, '' from pg_stat_archiver
@@ -238,15 +238,15 @@ final class ReadinessQueries {
           and current_setting('archive_mode') <> 'off'
           and (not pg_is_in_recovery() or current_setting('archive_mode') = 'always')
         """);
-    collectFacts(Kind.MANAGER, MANAGER_DETECTION_SQL);
-    collectFacts(
+    QUERIES.put(Kind.MANAGER, MANAGER_DETECTION_SQL);
+    QUERIES.put(
         Kind.PGPOOL,
         """
         select 'the extension ' || extname, '', '' from pg_extension
         where extname in ('pgpool_recovery', 'pgpool_adm')
         union all select 'the role pgpool', '', '' where to_regrole('pgpool') is not null
         """);
-    collectFacts(
+    QUERIES.put(
         Kind.HOLD,
         "select hold, '', '' from (%s) holds".formatted(OwnershipMarkerWriter.MARKERS_SQL));
   }
@@ -325,10 +325,6 @@ final class ReadinessQueries {
       """;
 
   private ReadinessQueries() {}
-
-  private static void collectFacts(Kind kind, String query) {
-    QUERIES.put(kind, query);
-  }
 
   static ServerInspection collectFacts(Connection connection, Node node) throws SQLException {
     List<Fact> facts = new ArrayList<>();

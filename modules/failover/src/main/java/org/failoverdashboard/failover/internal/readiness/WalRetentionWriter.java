@@ -59,7 +59,7 @@ final class WalRetentionWriter {
           node,
           TIMEOUT,
           session -> {
-            NodeSql.execute(session, statement);
+            Sql.execute(session, statement);
             return NodeSql.text(session, AlterSystem.RELOAD);
           });
     } catch (SQLException error) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
@@ -173,29 +174,22 @@ final class FailoverQueries {
   }
 
   Map<ClusterId, NodeId> promotingNodes() throws FailoverLogException {
-    Map<ClusterId, NodeId> nodeByCluster = new HashMap<>();
-    statements
-        .read(
-            PROMOTING_SQL,
-            row ->
-                Map.entry(
-                    new ClusterId(row.getObject(1, UUID.class)),
-                    new NodeId(row.getObject(2, UUID.class))))
-        .forEach(entry -> nodeByCluster.put(entry.getKey(), entry.getValue()));
-    return nodeByCluster;
+    return readByCluster(PROMOTING_SQL, row -> new NodeId(row.getObject(2, UUID.class)));
   }
 
   Map<ClusterId, Duration> timeSinceLastFailover() throws FailoverLogException {
-    Map<ClusterId, Duration> elapsedByCluster = new HashMap<>();
+    return readByCluster(
+        SINCE_LAST_FAILOVER_SQL, row -> Duration.ofMillis(Math.max(0, row.getLong(2))));
+  }
+
+  /** The first column is the cluster's id. The last row of each cluster counts. */
+  private <T> Map<ClusterId, T> readByCluster(String sql, Sql.RowMapper<T> mapper)
+      throws FailoverLogException {
+    Map<ClusterId, T> values = new HashMap<>();
     statements
-        .read(
-            SINCE_LAST_FAILOVER_SQL,
-            row ->
-                Map.entry(
-                    new ClusterId(row.getObject(1, UUID.class)),
-                    Duration.ofMillis(Math.max(0, row.getLong(2)))))
-        .forEach(entry -> elapsedByCluster.put(entry.getKey(), entry.getValue()));
-    return elapsedByCluster;
+        .read(sql, row -> Map.entry(row.getObject(1, UUID.class), mapper.from(row)))
+        .forEach(entry -> values.put(new ClusterId(entry.getKey()), entry.getValue()));
+    return values;
   }
 
   Set<Integer> ambiguousTimelines(ClusterId cluster) throws FailoverLogException {
@@ -260,13 +254,6 @@ final class FailoverQueries {
   }
 
   private boolean update(String sql, Object... parameters) throws FailoverLogException {
-    return statements.execute(
-        sql,
-        statement -> {
-          for (int i = 0; i < parameters.length; i++) {
-            statement.setObject(i + 1, parameters[i]);
-          }
-          return statement.executeUpdate() > 0;
-        });
+    return statements.updateWithoutLease(sql, parameters) > 0;
   }
 }

@@ -5,9 +5,8 @@ import static org.failoverdashboard.core.plan.FailoverLogException.Kind.UNAVAILA
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.postgres.Sql;
@@ -50,38 +49,27 @@ public final class LeaseGuardedStatements {
   /** Returns how many rows were changed. */
   public int update(String sql, long token, @Nullable Object... parameters)
       throws FailoverLogException {
-    return execute(
-        sql,
-        statement -> {
-          bind(statement, token, parameters);
-          return statement.executeUpdate();
-        });
+    return withConnection(connection -> Sql.update(connection, sql, withLease(token, parameters)));
   }
 
   /** Whether the control database has the lease as held with that token now. */
   boolean holdsLease(long token) throws FailoverLogException {
-    return !read(
-            LEASE_HELD_CTE + "select token from held",
-            row -> row.getLong(1),
-            LeaderLease.NAME,
-            leaseHolder,
-            token)
-        .isEmpty();
+    return !read(LEASE_HELD_CTE + "select token from held", _ -> true, withLease(token)).isEmpty();
   }
 
   /** Every row or none; the driver sends a batch as one transaction. */
   void executeBatch(String sql, long token, List<@Nullable Object[]> rows, String failureMessage)
       throws FailoverLogException {
     int[] updateCounts =
-        execute(
-            sql,
-            statement -> {
-              for (@Nullable Object[] row : rows) {
-                bind(statement, token, row);
-                statement.addBatch();
-              }
-              return statement.executeBatch();
-            });
+        withConnection(connection -> {
+          try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (@Nullable Object[] row : rows) {
+              Sql.bind(statement, withLease(token, row));
+              statement.addBatch();
+            }
+            return statement.executeBatch();
+          }
+        });
     for (int count : updateCounts) {
       requireOneRow(count, failureMessage);
     }
@@ -103,13 +91,12 @@ public final class LeaseGuardedStatements {
           connection -> {
             int appliedCount = 0;
             for (Change change : changes) {
-              try (PreparedStatement statement = connection.prepareStatement(change.sql())) {
-                bind(statement, token, change.values().toArray());
-                if (statement.executeUpdate() == 0 && appliedCount == 0) {
-                  return false;
-                }
-                appliedCount++;
+              int rows =
+                  Sql.update(connection, change.sql(), withLease(token, change.values().toArray()));
+              if (rows == 0 && appliedCount == 0) {
+                return false;
               }
+              appliedCount++;
             }
             return appliedCount > 0;
           });
@@ -121,39 +108,21 @@ public final class LeaseGuardedStatements {
     }
   }
 
-  @FunctionalInterface
-  interface Reading<T> {
-    T from(ResultSet row) throws SQLException;
-  }
-
   /** Reads without need of the lease. */
-  <T> List<T> read(String sql, Reading<T> reading, @Nullable Object... parameters)
+  <T> List<T> read(String sql, Sql.RowMapper<T> mapper, @Nullable Object... parameters)
       throws FailoverLogException {
-    return execute(
-        sql,
-        statement -> {
-          for (int i = 0; i < parameters.length; i++) {
-            statement.setObject(i + 1, parameters[i]);
-          }
-          List<T> results = new ArrayList<>();
-          try (ResultSet row = statement.executeQuery()) {
-            while (row.next()) {
-              results.add(reading.from(row));
-            }
-          }
-          return results;
-        });
+    return withConnection(connection -> Sql.list(connection, sql, mapper, parameters));
   }
 
-  @FunctionalInterface
-  interface Asking<T> {
-    T of(PreparedStatement statement) throws SQLException;
+  /** Returns how many rows a statement changed that does not need the lease. */
+  int updateWithoutLease(String sql, @Nullable Object... parameters) throws FailoverLogException {
+    return withConnection(connection -> Sql.update(connection, sql, parameters));
   }
 
-  <T> T execute(String sql, Asking<T> asking) throws FailoverLogException {
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(sql)) {
-      return asking.of(statement);
+  private <T> T withConnection(Transactions.Work<T, RuntimeException> work)
+      throws FailoverLogException {
+    try (Connection connection = database.getConnection()) {
+      return work.apply(connection);
     } catch (SQLException failure) {
       throw translateFailure(failure);
     }
@@ -168,19 +137,12 @@ public final class LeaseGuardedStatements {
         UNAVAILABLE, "control database error: " + Sql.errorSummary(failure), failure);
   }
 
-  private void bind(PreparedStatement statement, long token, @Nullable Object... parameters)
-      throws SQLException {
-    statement.setString(1, LeaderLease.NAME);
-    statement.setString(2, leaseHolder);
-    statement.setLong(3, token);
-    for (int i = 0; i < parameters.length; i++) {
-      Object value = parameters[i];
-      if (value instanceof byte[] bytes) {
-        statement.setBytes(4 + i, bytes);
-      } else {
-        statement.setObject(4 + i, value);
-      }
-    }
+  /** Prepends the parameters of {@link #LEASE_HELD_CTE}. */
+  private @Nullable Object[] withLease(long token, @Nullable Object... parameters) {
+    @Nullable Object[] all =
+        Arrays.copyOf(new Object[] {LeaderLease.NAME, leaseHolder, token}, 3 + parameters.length);
+    System.arraycopy(parameters, 0, all, 3, parameters.length);
+    return all;
   }
 
   static void requireOneRow(int rows, String failureMessage) throws FailoverLogException {

@@ -31,27 +31,14 @@ final class OpenIncidentStore {
   }
 
   void recordOpened(RecordedIncident incident) throws FailoverLogException {
-    update(
-        INSERT_SQL,
-        statement -> {
-          statement.setObject(1, incident.cluster().value());
-          statement.setObject(2, incident.id());
-          statement.setString(3, incident.primary());
-          return statement.executeUpdate();
-        });
+    update(INSERT_SQL, incident.cluster().value(), incident.id(), incident.primary());
   }
 
   void recordEnded(UUID incident) throws FailoverLogException {
-    update(
-        "delete from open_incident where incident_id = ?",
-        statement -> {
-          statement.setObject(1, incident);
-          return statement.executeUpdate();
-        });
+    update("delete from open_incident where incident_id = ?", incident);
   }
 
-  private void update(String sql, LeaseGuardedStatements.Asking<Integer> action)
-      throws FailoverLogException {
+  private void update(String sql, Object... parameters) throws FailoverLogException {
     try {
       if (!permits.tryAcquire(ACQUIRE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new FailoverLogException(Kind.UNAVAILABLE, "the control database is overloaded");
@@ -62,7 +49,7 @@ final class OpenIncidentStore {
           Kind.UNAVAILABLE, "this instance is shutting down", interrupted);
     }
     try {
-      statements.execute(sql, action);
+      statements.updateWithoutLease(sql, parameters);
     } finally {
       permits.release();
     }

@@ -1,8 +1,5 @@
 package org.failoverdashboard.failover.internal.repository;
 
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,6 +7,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
@@ -37,22 +35,20 @@ public final class StandbyUpstreamStore implements ReplicationSlotReconciler.Nod
   /** Skips values that were encrypted with another key, so that they are stored again. */
   @Override
   public Map<NodeId, String> read() throws SQLException {
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement =
-            connection.prepareStatement("select node_id, upstream from node_upstream");
-        ResultSet row = statement.executeQuery()) {
-      Map<NodeId, String> upstreams = new HashMap<>();
-      while (row.next()) {
-        UUID node = row.getObject(1, UUID.class);
-        try {
-          upstreams.put(new NodeId(node), secretCipher.decrypt(node, row.getBytes(2)));
-        } catch (MissingSecretException other) {
-          upstreams.remove(new NodeId(node));
-        }
-      }
-      last.putAll(upstreams);
-      return upstreams;
-    }
+    Map<NodeId, String> upstreams = new HashMap<>();
+    Sql.each(
+        database,
+        "select node_id, upstream from node_upstream",
+        row -> {
+          UUID node = row.getObject(1, UUID.class);
+          try {
+            upstreams.put(new NodeId(node), secretCipher.decrypt(node, row.getBytes(2)));
+          } catch (MissingSecretException _) {
+            // Encrypted with another key.
+          }
+        });
+    last.putAll(upstreams);
+    return upstreams;
   }
 
   /** Returns the cached value, for use while the control database is unavailable. */
@@ -69,12 +65,7 @@ public final class StandbyUpstreamStore implements ReplicationSlotReconciler.Nod
     } catch (MissingSecretException missingSecret) {
       return;
     }
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(UPSERT_SQL)) {
-      statement.setBytes(1, ciphertext);
-      statement.setObject(2, node.value());
-      statement.executeUpdate();
-      last.put(node, upstream);
-    }
+    Sql.update(database, UPSERT_SQL, ciphertext, node.value());
+    last.put(node, upstream);
   }
 }

@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
+import static org.failoverdashboard.common.postgres.Sql.execute;
 
 import java.sql.Connection;
 import java.sql.ResultSet;

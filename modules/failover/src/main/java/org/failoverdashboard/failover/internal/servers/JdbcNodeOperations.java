@@ -1,11 +1,10 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
+import static org.failoverdashboard.common.postgres.Sql.execute;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.parseLsn;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -159,27 +158,12 @@ public final class JdbcNodeOperations implements NodeOperations {
         time);
   }
 
-  /** Creates an instance without known minimum WAL positions. */
-  JdbcNodeOperations(
-      NodeConnections connections,
-      Predicate<Node> isGone,
-      ToIntFunction<Node> observedTimeline,
-      Time time) {
-    this(
-        connections,
-        isGone,
-        observedTimeline,
-        node -> Lsn.ZERO,
-        new WalSenderBlocker(connections, Thread.ofVirtual().factory()),
-        time);
-  }
-
   /**
    * @param isGone whether a node is proven to be down
    * @param observedTimeline the highest timeline observed on a node
    * @param previousPosition the WAL position that a standby is known to have reached
    */
-  private JdbcNodeOperations(
+  JdbcNodeOperations(
       NodeConnections connections,
       Predicate<Node> isGone,
       ToIntFunction<Node> observedTimeline,
@@ -329,10 +313,7 @@ public final class JdbcNodeOperations implements NodeOperations {
   private static WriteDurability writeLocally(Connection connection) throws SQLException {
     Transactions.run(
         connection,
-        _ -> {
-          execute(connection, "set local synchronous_commit = local");
-          execute(connection, EMIT_MESSAGE_SQL);
-        });
+        _ -> execute(connection, "set local synchronous_commit = local", EMIT_MESSAGE_SQL));
     boolean synchronous = !text(connection, "show synchronous_standby_names").isEmpty();
     return synchronous ? WriteDurability.LOCAL : WriteDurability.ACKNOWLEDGED;
   }
@@ -444,15 +425,14 @@ public final class JdbcNodeOperations implements NodeOperations {
   public WaitingCommits waitingCommits(Node primary) throws NodeOperationException {
     return sql.run(
         primary,
-        session -> {
-          try (Statement statement = session.createStatement();
-              ResultSet row = statement.executeQuery(WAITING_COMMITS_SQL)) {
-            row.next();
-            return new WaitingCommits(
-                Set.copyOf(List.of((String[]) row.getArray(1).getArray())),
-                Lsn.parse(row.getString(2)));
-          }
-        });
+        session ->
+            NodeSql.roundTrip(
+                session,
+                row ->
+                    new WaitingCommits(
+                        Set.copyOf(List.of((String[]) row.getArray(1).getArray())),
+                        Lsn.parse(row.getString(2))),
+                WAITING_COMMITS_SQL));
   }
 
   @Override

@@ -4,14 +4,13 @@ import static org.failoverdashboard.failover.internal.servers.NodeSql.parseLsn;
 
 import java.sql.Array;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.failover.domain.ReplicationSlot;
 import org.failoverdashboard.failover.domain.ServerSlotState;
@@ -152,7 +151,7 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
           toNameSet(row.getArray(5)),
           flushedLsn,
           parseLsn(row.getString(4)),
-          readSlots(connection, flushedLsn));
+          Sql.list(connection, SLOTS_SQL, JdbcReplicationSlots::readSlot, flushedLsn.toString()));
     }
   }
 
@@ -160,26 +159,15 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
     return names == null ? Set.of() : Set.copyOf(List.of((String[]) names.getArray()));
   }
 
-  private static List<ReplicationSlot> readSlots(Connection connection, Lsn end)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(SLOTS_SQL)) {
-      statement.setString(1, end.toString());
-      try (ResultSet row = statement.executeQuery()) {
-        List<ReplicationSlot> slots = new ArrayList<>();
-        while (row.next()) {
-          String restartLsn = row.getString(3);
-          slots.add(
-              new ReplicationSlot(
-                  row.getString(1),
-                  row.getBoolean(2),
-                  restartLsn == null ? null : Lsn.parse(restartLsn),
-                  row.getLong(4),
-                  row.getBoolean(5),
-                  row.getBoolean(6)));
-        }
-        return slots;
-      }
-    }
+  private static ReplicationSlot readSlot(ResultSet row) throws SQLException {
+    String restartLsn = row.getString(3);
+    return new ReplicationSlot(
+        row.getString(1),
+        row.getBoolean(2),
+        restartLsn == null ? null : Lsn.parse(restartLsn),
+        row.getLong(4),
+        row.getBoolean(5),
+        row.getBoolean(6));
   }
 
   @Override
@@ -207,24 +195,12 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
 
   /** Ensures that the slot exists and is valid. */
   static boolean ensureSlot(Connection connection, String slot) throws SQLException {
-    return returnsRow(connection, DROP_INVALIDATED_SQL, slot)
-        | returnsRow(connection, CREATE_SQL, slot, slot);
+    return NodeSql.returnsRow(connection, DROP_INVALIDATED_SQL, slot)
+        | NodeSql.returnsRow(connection, CREATE_SQL, slot, slot);
   }
 
-  private boolean returnsRow(Node node, String query, String... parameters)
+  private boolean returnsRow(Node node, String query, Object... parameters)
       throws NodeOperationException {
-    return sql.run(node, connection -> returnsRow(connection, query, parameters));
-  }
-
-  private static boolean returnsRow(Connection connection, String query, String... parameters)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(query)) {
-      for (int i = 0; i < parameters.length; i++) {
-        statement.setString(i + 1, parameters[i]);
-      }
-      try (ResultSet row = statement.executeQuery()) {
-        return row.next();
-      }
-    }
+    return sql.run(node, connection -> NodeSql.returnsRow(connection, query, parameters));
   }
 }

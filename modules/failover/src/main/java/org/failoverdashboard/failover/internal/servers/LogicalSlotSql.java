@@ -1,7 +1,8 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import static org.failoverdashboard.failover.internal.servers.NodeSql.returnsRow;
+
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.postgres.AlterSystem;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.slots.LogicalSlot;
 import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
@@ -210,26 +212,13 @@ public final class LogicalSlotSql {
       throws SQLException {
     setTimeout(replicationConnection, timeout);
     stopConsumers(replicationConnection, List.of(slot));
-    NodeSql.execute(
+    Sql.execute(
         replicationConnection, "ALTER_REPLICATION_SLOT \"" + slot.name() + "\" (FAILOVER true)");
   }
 
   /** The server must give up too, because an abandoned session would keep the slot active. */
   private static void setTimeout(Connection connection, Duration timeout) throws SQLException {
     connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.plusSeconds(1).toMillis()));
-    NodeSql.execute(connection, "set statement_timeout = " + timeout.toMillis());
-  }
-
-  /** Returns whether there was a row. */
-  private static boolean returnsRow(Connection connection, String sql, String... parameters)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < parameters.length; i++) {
-        statement.setString(i + 1, parameters[i]);
-      }
-      try (ResultSet row = statement.executeQuery()) {
-        return row.next();
-      }
-    }
+    Sql.execute(connection, "set statement_timeout = " + timeout.toMillis());
   }
 }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
 
@@ -46,13 +47,13 @@ final class ManagedStandbyWriter {
       String names,
       NodeOperations.Authorization authorization)
       throws SQLException {
-    NodeSql.execute(
+    Sql.execute(
         session, "set application_name = '" + ManagedStandbyNames.WRITER_APPLICATION_NAME + "'");
     try {
       return writeInMarkedSession(session, standby, before, names, authorization);
     } finally {
       if (!session.isClosed()) {
-        NodeSql.execute(session, "set application_name = 'failover-dashboard'");
+        Sql.execute(session, "set application_name = 'failover-dashboard'");
       }
     }
   }
@@ -99,7 +100,7 @@ final class ManagedStandbyWriter {
    */
   private static void releaseWaitingCommits(Connection session) throws SQLException {
 
-    NodeSql.execute(
+    Sql.execute(
         session,
         "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'failover-dashboard', 'standbys changed')");
   }
@@ -131,6 +132,6 @@ final class ManagedStandbyWriter {
   }
 
   private static void pause(Connection session) throws SQLException {
-    NodeSql.execute(session, "select pg_sleep(0.02)");
+    Sql.execute(session, "select pg_sleep(0.02)");
   }
 }

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -63,26 +65,15 @@ public final class NodeSql {
     return translateErrors(node, () -> connections.inDatabase(database, node, QUERY_TIMEOUT, work));
   }
 
-  @FunctionalInterface
-  private interface Asking<T> {
-    T ask() throws SQLException;
-  }
-
-  private <T> T translateErrors(Node node, Asking<T> asking) throws NodeOperationException {
+  private <T> T translateErrors(Node node, SqlErrors.Query<T> query) throws NodeOperationException {
     try {
-      return asking.ask();
+      return query.run();
     } catch (SQLException failure) {
       String cause =
           failure.getCause() instanceof SocketTimeoutException
               ? "the server did not respond in time (check its disk, load and network)"
               : failure.getMessage();
       throw new NodeOperationException(isGone.test(node), node.name() + ": " + cause, failure);
-    }
-  }
-
-  public static void execute(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
     }
   }
 
@@ -103,10 +94,10 @@ public final class NodeSql {
     return text == null ? Lsn.ZERO : Lsn.parse(text);
   }
 
-  /** Reads one row. */
-  @FunctionalInterface
-  public interface Row<T> {
-    T read(ResultSet row) throws SQLException;
+  /** Returns whether the query has a row. */
+  static boolean returnsRow(Connection connection, String sql, Object... parameters)
+      throws SQLException {
+    return !Sql.list(connection, sql, _ -> true, parameters).isEmpty();
   }
 
   /**
@@ -116,7 +107,7 @@ public final class NodeSql {
    * <p>The statements form one implicit transaction, except for a leading one such as {@code ALTER
    * SYSTEM}, which commits by itself.
    */
-  static <T> T roundTrip(Connection connection, Row<T> reader, String... statements)
+  static <T> T roundTrip(Connection connection, Sql.RowMapper<T> reader, String... statements)
       throws SQLException {
     try (Statement statement = connection.createStatement()) {
       boolean rows = statement.execute(String.join(";\n", statements));
@@ -128,7 +119,7 @@ public final class NodeSql {
       }
       try (ResultSet resultSet = statement.getResultSet()) {
         resultSet.next();
-        return reader.read(resultSet);
+        return reader.from(resultSet);
       }
     }
   }
@@ -138,7 +129,11 @@ public final class NodeSql {
    * the row in a second round trip.
    */
   public static <T> T roundTripWaiting(
-      Connection connection, Row<T> reader, List<String> first, String waitSql, String row)
+      Connection connection,
+      Sql.RowMapper<T> reader,
+      List<String> first,
+      String waitSql,
+      String row)
       throws SQLException {
     List<String> statements = new ArrayList<>(first);
     statements.add(waitSql);

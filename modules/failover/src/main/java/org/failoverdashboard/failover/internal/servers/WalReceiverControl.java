@@ -18,6 +18,7 @@ import java.util.function.ToIntFunction;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.plan.NodeOperationException;
@@ -195,7 +196,7 @@ final class WalReceiverControl {
         standby,
         connection -> {
           if (text(connection, "select pg_is_wal_replay_paused()").equals("f")) {
-            NodeSql.execute(connection, "select pg_wal_replay_pause()");
+            Sql.execute(connection, "select pg_wal_replay_pause()");
             pausedNodes.add(standby.id());
           }
           return true;

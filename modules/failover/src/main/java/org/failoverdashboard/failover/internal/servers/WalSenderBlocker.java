@@ -2,9 +2,7 @@ package org.failoverdashboard.failover.internal.servers;
 
 import jakarta.inject.Inject;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -125,24 +123,14 @@ public final class WalSenderBlocker {
 
   private void releaseAllSenders(Node node) {
     try {
-      sql.run(node, WalSenderBlocker::terminateBlockers);
+      sql.run(node, connection -> NodeSql.text(connection, TERMINATE_BLOCKERS_SQL));
     } catch (NodeOperationException failure) {
       // The server soon drops the connections of a failed instance by itself.
     }
   }
 
-  private static boolean terminateBlockers(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      return statement.execute(TERMINATE_BLOCKERS_SQL);
-    }
-  }
-
   private static int terminateReceivers(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(TERMINATE_RECEIVERS_SQL)) {
-      row.next();
-      return row.getInt(1);
-    }
+    return NodeSql.roundTrip(connection, row -> row.getInt(1), TERMINATE_RECEIVERS_SQL);
   }
 
   private void occupySender(Node node, BlockingConnections blockers) {

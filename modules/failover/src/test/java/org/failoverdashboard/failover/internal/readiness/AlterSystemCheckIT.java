@@ -82,7 +82,8 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
             connections,
             this,
             observed -> FakeLeaderInstance.snapshot(observed, nanoTime()),
-            () -> new DeploymentFacts(true, true, null),
+            () ->
+                new DeploymentFacts(true, true, true, null, null, List.of(), List.of(), List.of()),
             new HostMonitor(new FakeHostScript(), Thread.ofVirtual().factory(), new SystemTime()),
             cluster -> OwnershipRecord.of(INSTALLATION_ID),
             ManagerClient.NONE,

@@ -264,8 +264,7 @@ final class ConfigurationFenceIT extends OldPrimary {
     String[] writeStatements = {"begin read write", "insert into t values (1)", "commit"};
     try (LabServers.Connections monitorConnections =
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password())) {
-      JdbcNodeOperations newOperations =
-          new JdbcNodeOperations(monitorConnections, node -> false, node -> 1, time);
+      JdbcNodeOperations newOperations = NodeOperationsFixture.create(monitorConnections, 1, time);
       assertThatThrownBy(() -> newOperations.quiesce(node(oldPrimary), 1, TIMEOUT))
           .isInstanceOf(NodeOperationException.class)
           .hasMessageContaining("synchronous_commit = off, which overrides ALTER SYSTEM");

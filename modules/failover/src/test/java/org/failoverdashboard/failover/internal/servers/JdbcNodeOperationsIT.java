@@ -24,6 +24,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.StandbyPosition;
@@ -85,7 +86,7 @@ final class JdbcNodeOperationsIT {
     other = cluster.nodes().get(2);
     connections =
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password());
-    servers = new JdbcNodeOperations(connections, node -> false, node -> 1, time);
+    servers = NodeOperationsFixture.create(connections, 1, time);
     walReceiverControl = servers.walReceiverControl();
   }
 
@@ -650,7 +651,7 @@ final class JdbcNodeOperationsIT {
       String lockCountSql = "select count(*) from pg_locks where mode = 'AccessExclusiveLock'";
       NodeSql.text(standby, lockCountSql);
       lockHolder.setAutoCommit(false);
-      NodeSql.execute(lockHolder, "lock pg_db_role_setting, pg_authid; select pg_switch_wal()");
+      Sql.execute(lockHolder, "lock pg_db_role_setting, pg_authid; select pg_switch_wal()");
       while (!NodeSql.text(standby, lockCountSql).equals("2")) {
         time.sleep(Duration.ofMillis(10));
       }

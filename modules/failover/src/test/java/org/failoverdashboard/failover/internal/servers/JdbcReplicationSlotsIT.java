@@ -106,8 +106,7 @@ final class JdbcReplicationSlotsIT {
         .containsExactlyInAnyOrder(slotName(candidate), slotName(laggingStandby));
     assertThat(slotsOf(candidate))
         .containsExactlyInAnyOrder(slotName(oldPrimary), slotName(laggingStandby));
-    JdbcNodeOperations servers =
-        new JdbcNodeOperations(connections, node -> false, node -> 1, time);
+    JdbcNodeOperations servers = NodeOperationsFixture.create(connections, 1, time);
     WalReceiverControl walReceiverControl = servers.walReceiverControl();
     String upstream = servers.upstream(node(laggingStandby)).connection();
     walReceiverControl.detach(node(laggingStandby), TIMEOUT);
@@ -139,8 +138,7 @@ final class JdbcReplicationSlotsIT {
     awaitQueryResult(candidate, "select pg_last_wal_receive_lsn() >= '" + flushLsn + "'", "t");
     execute(candidate, "alter system set synchronous_standby_names = '*'");
     execute(candidate, "select pg_reload_conf()");
-    JdbcNodeOperations servers =
-        new JdbcNodeOperations(connections, node -> false, node -> 1, time);
+    JdbcNodeOperations servers = NodeOperationsFixture.create(connections, 1, time);
     WalReceiverControl walReceiverControl = servers.walReceiverControl();
     String upstream = servers.upstream(node(laggingStandby)).connection();
     oldPrimary.server().killHost();

@@ -299,7 +299,7 @@ final class LeastPrivilegeIT {
   private JdbcNodeOperations operationsAs(String user, String password) {
     LabServers.Connections connections = new LabServers.Connections(user, password);
     openConnections.add(connections);
-    return new JdbcNodeOperations(connections, node -> false, node -> 1, time);
+    return NodeOperationsFixture.create(connections, 1, time);
   }
 
   private void executeAs(String user, String password, String command) throws SQLException {
