@@ -11,6 +11,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -74,6 +75,12 @@ public final class ApiClient {
 
   public String get(String path, String mediaType) {
     return requireSuccess(read(path, mediaType));
+  }
+
+  /** Returns empty if the resource does not exist. */
+  public Optional<JsonNode> find(String path) {
+    Reply reply = read(path, JSON);
+    return reply.status() == 404 ? Optional.empty() : Optional.of(parseJson(requireSuccess(reply)));
   }
 
   private Reply read(String path, String mediaType) {

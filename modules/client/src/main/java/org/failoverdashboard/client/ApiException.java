@@ -18,8 +18,4 @@ public final class ApiException extends ClientException {
   public boolean isTransient() {
     return httpStatus == NO_RESPONSE || httpStatus == 429 || httpStatus >= 500;
   }
-
-  public boolean isNotFound() {
-    return httpStatus == 404;
-  }
 }

@@ -21,6 +21,22 @@ public class ClientException extends RuntimeException {
     return new ClientException(ExitStatus.USAGE, message);
   }
 
+  public static ClientException usage(String message, Throwable cause) {
+    return new ClientException(ExitStatus.USAGE, message, cause);
+  }
+
+  public static ClientException failed(String message) {
+    return new ClientException(ExitStatus.FAILED, message);
+  }
+
+  public static ClientException failed(String message, Throwable cause) {
+    return new ClientException(ExitStatus.FAILED, message, cause);
+  }
+
+  public static ClientException refused(String message) {
+    return new ClientException(ExitStatus.REFUSED, message);
+  }
+
   public ExitStatus status() {
     return status;
   }

@@ -31,7 +31,7 @@ public record ClientSession(ApiClient api, Terminal terminal, Time time, boolean
       time.sleep(duration);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new ClientException(ExitStatus.FAILED, "Interrupted while waiting.", e);
+      throw ClientException.failed("Interrupted while waiting.", e);
     }
   }
 

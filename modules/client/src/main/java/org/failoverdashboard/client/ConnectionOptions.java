@@ -136,8 +136,7 @@ final class ConnectionOptions {
       return new String(in.readNBytes(MAX_KEY_BYTES), StandardCharsets.ISO_8859_1)
           .replaceAll("^[\\xEF\\xBB\\xBF\\xFE\\xFF]+|\\x00", "");
     } catch (IOException e) {
-      throw new ClientException(
-          ExitStatus.USAGE,
+      throw ClientException.usage(
           file.startsWith("fdk_")
               ? "Specify the name of a file that contains the API key, not the key itself."
               : "Cannot read the API key from "
@@ -154,8 +153,7 @@ final class ConnectionOptions {
           null, TrustedCertificates.of(Optional.of(Path.of(file))).getTrustManagers(), null);
       return context.getSocketFactory();
     } catch (IOException | GeneralSecurityException e) {
-      throw new ClientException(
-          ExitStatus.USAGE,
+      throw ClientException.usage(
           "Cannot load CA certificates from "
               + file
               + ". It must be a readable PEM file in ASCII, without a byte order mark.",

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.util.Optional;
 
 /**
  * Builds JSON trees without an {@code ObjectMapper}, which takes longer to load than a command
@@ -21,6 +22,11 @@ public final class JsonTrees {
 
   public static ObjectNode object() {
     return NODES.objectNode();
+  }
+
+  /** Returns the first element of an array that has this {@code name}. */
+  public static Optional<JsonNode> findByName(JsonNode array, String name) {
+    return array.valueStream().filter(it -> it.path("name").asText().equals(name)).findFirst();
   }
 
   /** Returns a missing node if the text is not a JSON object. */

@@ -73,8 +73,14 @@ public record Terminal(InputStream in, PrintStream out, PrintStream err, boolean
         line.write(next);
       }
     } catch (IOException e) {
-      throw new ClientException(ExitStatus.USAGE, noTerminalMessage, e);
+      throw ClientException.usage(noTerminalMessage, e);
     }
     return line.toString(UTF_8).strip();
+  }
+
+  /** Asks a question whose default answer is no. */
+  public boolean confirm(String question) {
+    return ask(question + " [y/N] ", "Nothing was changed. Without a terminal, confirm with --yes.")
+        .matches("(?i)y|yes");
   }
 }

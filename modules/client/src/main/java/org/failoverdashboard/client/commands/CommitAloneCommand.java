@@ -1,7 +1,5 @@
 package org.failoverdashboard.client.commands;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import picocli.CommandLine.Command;
 
@@ -11,11 +9,6 @@ import picocli.CommandLine.Command;
 final class CommitAloneCommand extends OperationCommand {
   CommitAloneCommand() {
     super("commit-alone", DecisionOutcome.RELEASE);
-  }
-
-  @Override
-  ObjectNode request() {
-    return JsonTrees.object();
   }
 
   @Override

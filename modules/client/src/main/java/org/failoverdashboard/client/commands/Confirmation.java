@@ -2,7 +2,6 @@ package org.failoverdashboard.client.commands;
 
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
-import org.failoverdashboard.client.ExitStatus;
 import picocli.CommandLine.Option;
 
 /** The options that decide whether a planned change is made. */
@@ -18,14 +17,8 @@ final class Confirmation {
 
   /** Returns only if the user agrees. */
   void require(ClientSession session, String question) {
-    if (!yes
-        && !session
-            .terminal()
-            .ask(
-                "\n" + question + " [y/N] ",
-                "Nothing was changed. Without a terminal, confirm with --yes.")
-            .matches("(?i)y|yes")) {
-      throw new ClientException(ExitStatus.REFUSED, "Canceled. Nothing was changed.");
+    if (!yes && !session.terminal().confirm("\n" + question)) {
+      throw ClientException.refused("Canceled. Nothing was changed.");
     }
   }
 }

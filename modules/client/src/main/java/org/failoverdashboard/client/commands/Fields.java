@@ -110,4 +110,12 @@ final class Fields {
   static String optionalLine(String prefix, String value) {
     return value.isEmpty() ? "" : "\n" + prefix + value;
   }
+
+  /** Returns a further line of output for each element of an array whose text is not empty. */
+  static String lines(String prefix, JsonNode array, Function<JsonNode, String> text) {
+    return array
+        .valueStream()
+        .map(item -> optionalLine(prefix, text.apply(item)))
+        .collect(Collectors.joining());
+  }
 }

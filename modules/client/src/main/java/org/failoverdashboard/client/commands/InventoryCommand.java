@@ -41,8 +41,8 @@ final class InventoryCommand {
         session.terminal().printYaml(session.api().get(path, FileFormat.YAML.mediaType));
       }
       if (session.terminal().out().checkError()) {
-        throw new ClientException(
-            ExitStatus.FAILED, "The export is incomplete because the output cannot be written.");
+        throw ClientException.failed(
+            "The export is incomplete because the output cannot be written.");
       }
       return ExitStatus.OK;
     }
@@ -112,8 +112,7 @@ final class InventoryCommand {
       confirmation.require(session, "Apply these changes?");
       if (!confirmation.yes
           && !formatDifferences(send(session, document, true)).equals(differences)) {
-        throw new ClientException(
-            ExitStatus.REFUSED,
+        throw ClientException.refused(
             "The inventory changed after the plan was shown. Nothing was applied. Run the command again.");
       }
       session.printResult(send(session, document, false), "\nApplied.");
@@ -131,10 +130,8 @@ final class InventoryCommand {
         }
         return document;
       } catch (IOException e) {
-        throw new ClientException(
-            ExitStatus.USAGE,
-            "Cannot read " + file + ". Check that the file exists and is readable.",
-            e);
+        throw ClientException.usage(
+            "Cannot read " + file + ". Check that the file exists and is readable.", e);
       }
     }
 

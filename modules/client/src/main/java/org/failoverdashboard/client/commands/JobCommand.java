@@ -6,6 +6,7 @@ import static org.failoverdashboard.client.commands.Fields.text;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
@@ -45,17 +46,12 @@ abstract class JobCommand extends PlannedCommand {
     }
     Set<String> states = resume ? Set.of("FAILED") : Set.of("FAILED", "RUNNING");
     JsonNode job =
-        session
-            .api()
-            .get(ApiClient.path("clusters", cluster, "jobs"))
-            .path("items")
-            .valueStream()
+        listJobs(session.api(), cluster)
             .filter(this::matches)
             .findFirst()
             .filter(newestJob -> states.contains(text(newestJob, "state")))
             .orElseThrow(() ->
-                new ClientException(
-                    ExitStatus.REFUSED,
+                ClientException.refused(
                     cluster + " has no such job to " + (resume ? "resume." : "cancel.")));
     String path = Progress.ofJob(job).path();
     return resume
@@ -66,6 +62,10 @@ abstract class JobCommand extends PlannedCommand {
             "cancel",
             JsonTrees.object(),
             "cancel the remaining steps of the " + label(job, "kind"));
+  }
+
+  static Stream<JsonNode> listJobs(ApiClient api, String cluster) {
+    return api.get(ApiClient.path("clusters", cluster, "jobs")).path("items").valueStream();
   }
 
   private ExitStatus resume(ClientSession session, JsonNode job, String path) {
@@ -154,11 +154,6 @@ abstract class JobCommand extends PlannedCommand {
     @Override
     String path() {
       return ApiClient.path("clusters", cluster, "nodes", node, "rebuild");
-    }
-
-    @Override
-    ObjectNode request() {
-      return JsonTrees.object();
     }
 
     @Override

@@ -48,10 +48,7 @@ final class LagView {
 
   /** Returns one further line for each standby whose WAL can be removed. */
   static String formatWalRemoval(JsonNode view) {
-    return view.path("wal_removal")
-        .valueStream()
-        .map(item -> Fields.optionalLine("WAL removal: ", text(item, "summary")))
-        .collect(Collectors.joining());
+    return Fields.lines("WAL removal: ", view.path("wal_removal"), item -> text(item, "summary"));
   }
 
   private static String formatLag(JsonNode node) {

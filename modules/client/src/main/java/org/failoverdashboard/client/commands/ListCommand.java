@@ -1,7 +1,7 @@
 package org.failoverdashboard.client.commands;
 
 import static org.failoverdashboard.client.commands.Fields.label;
-import static org.failoverdashboard.client.commands.Fields.optionalLine;
+import static org.failoverdashboard.client.commands.Fields.lines;
 import static org.failoverdashboard.client.commands.Fields.size;
 import static org.failoverdashboard.client.commands.Fields.text;
 
@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ClientException;
-import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.client.Table;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +40,7 @@ final class ListCommand extends ViewCommand {
     api.get("/readiness").path("items").forEach(item -> verdicts.put(text(item, "cluster"), item));
     for (String name : names) {
       if (!verdicts.containsKey(name)) {
-        throw new ClientException(ExitStatus.FAILED, "There is no cluster called " + name + ".");
+        throw ClientException.failed("There is no cluster called " + name + ".");
       }
     }
     ObjectNode view = JsonTrees.object();
@@ -103,14 +102,9 @@ final class ListCommand extends ViewCommand {
     }
     StringBuilder output = new StringBuilder(table.orElse("No clusters found."));
     for (JsonNode cluster : view.path("clusters")) {
-      cluster
-          .path("nodes")
-          .forEach(node ->
-              output.append(
-                  optionalLine(text(cluster, "name") + ": ", LagView.formatSummary(node))));
+      output.append(
+          lines(text(cluster, "name") + ": ", cluster.path("nodes"), LagView::formatSummary));
     }
-    view.path("degraded")
-        .forEach(part -> output.append(optionalLine("Warning: ", text(part, "reason"))));
-    return output.toString();
+    return output + lines("Warning: ", view.path("degraded"), part -> text(part, "reason"));
   }
 }

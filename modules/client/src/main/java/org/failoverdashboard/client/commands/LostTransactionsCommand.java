@@ -121,8 +121,7 @@ final class LostTransactionsCommand extends ChangeCommand {
 
   private void review(ClientSession session, String path, ObjectNode view) {
     if (!view.at("/incident/loss_unreviewed").asBoolean()) {
-      throw new ClientException(
-          ExitStatus.REFUSED,
+      throw ClientException.refused(
           "Incident "
               + text(view, "incident/id")
               + " has no data loss to review. Nothing was changed.");
@@ -178,8 +177,7 @@ final class LostTransactionsCommand extends ChangeCommand {
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
       Files.writeString(target, rows);
     } catch (IOException e) {
-      throw new ClientException(
-          ExitStatus.FAILED,
+      throw ClientException.failed(
           "Cannot write " + target + ". Check that its directory is writable and has free space.",
           e);
     }

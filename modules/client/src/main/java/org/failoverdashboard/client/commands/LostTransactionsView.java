@@ -1,6 +1,7 @@
 package org.failoverdashboard.client.commands;
 
 import static org.failoverdashboard.client.commands.Fields.label;
+import static org.failoverdashboard.client.commands.Fields.lines;
 import static org.failoverdashboard.client.commands.Fields.loss;
 import static org.failoverdashboard.client.commands.Fields.optionalLine;
 import static org.failoverdashboard.client.commands.Fields.text;
@@ -8,7 +9,6 @@ import static org.failoverdashboard.client.commands.Fields.timestamp;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.StringJoiner;
-import java.util.stream.Collectors;
 import org.failoverdashboard.client.Table;
 
 /** Formats an incident and its lost-transactions reports. */
@@ -75,12 +75,6 @@ final class LostTransactionsView {
         + optionalLine("\n", tables.orElse(""))
         + optionalLine("\n", transactions.orElse(""))
         + (report.path("transactions").size() > limit ? "\nRaise --limit to list more." : "")
-        + optionalLine(
-            "",
-            report
-                .path("limitations")
-                .valueStream()
-                .map(note -> optionalLine("Note: ", note.asText()))
-                .collect(Collectors.joining()));
+        + optionalLine("", lines("Note: ", report.path("limitations"), JsonNode::asText));
   }
 }

@@ -39,10 +39,7 @@ final class MaintenanceCommand extends ChangeCommand {
     if (!enabled && until != null) {
       throw ClientException.usage("--until cannot be combined with off.");
     }
-    String end =
-        until == null
-            ? null
-            : TimeArguments.parseFutureTime("--until", until, session.time().now()).toString();
+    String end = TimeArguments.parseUntil(until, session.time().now());
     return apply(
         session,
         ApiClient.path("clusters", cluster, "nodes", node),

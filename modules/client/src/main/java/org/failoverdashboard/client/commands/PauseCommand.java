@@ -24,10 +24,7 @@ final class PauseCommand extends ChangeCommand {
 
   @Override
   protected ExitStatus run(ClientSession session) {
-    String end =
-        until == null
-            ? null
-            : TimeArguments.parseFutureTime("--until", until, session.time().now()).toString();
+    String end = TimeArguments.parseUntil(until, session.time().now());
     return apply(
         session,
         ApiClient.path("clusters", cluster),

@@ -1,6 +1,7 @@
 package org.failoverdashboard.client.commands;
 
 import static org.failoverdashboard.client.commands.Fields.duration;
+import static org.failoverdashboard.client.commands.Fields.lines;
 import static org.failoverdashboard.client.commands.Fields.list;
 import static org.failoverdashboard.client.commands.Fields.loss;
 import static org.failoverdashboard.client.commands.Fields.optionalLine;
@@ -42,9 +43,7 @@ record Plan(String description, boolean allowed) {
       output.append(optionalLine("New primary: ", text(decision, "would_promote")));
     }
     output.append(optionalLine("Data loss: ", text(decision, "loss")));
-    decision
-        .path("lifted")
-        .forEach(veto -> output.append(optionalLine("Overridden: ", text(veto, "reason"))));
+    output.append(lines("Overridden: ", decision.path("lifted"), veto -> text(veto, "reason")));
     for (JsonNode obstacle : decision.path("obstacles")) {
       output
           .append(optionalLine("Blocked: ", text(obstacle, "reason")))
@@ -96,12 +95,8 @@ record Plan(String description, boolean allowed) {
     for (JsonNode step : preview.path("steps")) {
       output.append(optionalLine(number++ + ". ", text(step, "description")));
     }
-    preview
-        .path("warnings")
-        .forEach(warning -> output.append(optionalLine("Warning: ", warning.asText())));
-    preview
-        .path("blockers")
-        .forEach(blocker -> output.append(optionalLine("Blocked: ", blocker.asText())));
+    output.append(lines("Warning: ", preview.path("warnings"), JsonNode::asText));
+    output.append(lines("Blocked: ", preview.path("blockers"), JsonNode::asText));
     return new Plan(output.toString().strip(), preview.path("blockers").isEmpty());
   }
 }

@@ -6,6 +6,7 @@ import org.failoverdashboard.client.ApiException;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
 import org.failoverdashboard.client.ExitStatus;
+import org.failoverdashboard.client.JsonTrees;
 import picocli.CommandLine.Mixin;
 
 /**
@@ -17,7 +18,9 @@ abstract class PlannedCommand extends ChangeCommand {
   abstract String path();
 
   /** Returns the request without its reason. */
-  abstract ObjectNode request();
+  ObjectNode request() {
+    return JsonTrees.object();
+  }
 
   abstract Plan plan(JsonNode preview);
 

@@ -89,12 +89,10 @@ final class PolicyCommand {
             .convertValue(policy, PolicyForm.class)
             .over(Policy.DEFAULT);
       } catch (InvalidInputException e) {
-        throw new ClientException(ExitStatus.FAILED, String.valueOf(e.getMessage()), e);
+        throw ClientException.failed(String.valueOf(e.getMessage()), e);
       } catch (IllegalArgumentException e) {
-        throw new ClientException(
-            ExitStatus.FAILED,
-            "A number is too large. See the limits in docs/reference/configuration.md.",
-            e);
+        throw ClientException.failed(
+            "A number is too large. See the limits in docs/reference/configuration.md.", e);
       }
     }
   }

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.failoverdashboard.client.Cli;
 import org.failoverdashboard.client.ClientException;
-import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.common.text.Quantity;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
@@ -59,8 +58,7 @@ final class PolicySettings {
       try {
         changes.set(name, parse(name, policy.path(name), value));
       } catch (IllegalArgumentException e) {
-        throw new ClientException(
-            ExitStatus.USAGE, "%s %s, not '%s'.".formatted(name, e.getMessage(), value), e);
+        throw ClientException.usage("%s %s, not '%s'.".formatted(name, e.getMessage(), value), e);
       }
     }
     // The current delays would override those of the new profile.

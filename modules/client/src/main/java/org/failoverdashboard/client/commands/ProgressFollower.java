@@ -45,10 +45,8 @@ final class ProgressFollower {
 
   static void announce(ClientSession session, Progress progress) {
     session.printMessage(
-        "\nAccepted. It continues if you disconnect. To reconnect: "
-            + Cli.name()
-            + " wait "
-            + progress.waitArguments());
+        "\nAccepted. It continues if you disconnect. To reconnect: %s wait %s"
+            .formatted(Cli.name(), progress.waitArguments()));
   }
 
   /**

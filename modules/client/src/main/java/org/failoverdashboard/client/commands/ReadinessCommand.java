@@ -110,26 +110,22 @@ final class ReadinessCommand extends ViewCommand {
     StringBuilder output = new StringBuilder(formatSummary(List.of(view)) + formatCoverage(view));
     output.append(optionalLine("", LagView.formatWalRemoval(view)));
     for (JsonNode finding : view.path("findings")) {
-      output
-          .append(
-              "\n\n%s%s (%s)"
-                  .formatted(
-                      text(finding, "check"),
-                      finding.hasNonNull("node") ? " on " + text(finding, "node") : "",
-                      describe(
-                          finding, "severity", Finding.Severity.values(), Finding.Severity::words)))
-          .append(optionalLine("  ", text(finding, "consequence")))
-          .append(optionalLine("  Fix: ", text(finding, "remedy")))
-          .append(optionalLine("", text(finding, "statement").indent(4).stripTrailing()));
+      String node = finding.hasNonNull("node") ? " on " + text(finding, "node") : "";
+      String severity =
+          describe(finding, "severity", Finding.Severity.values(), Finding.Severity::words);
+      output.append(formatCheck(finding, node + " (" + severity + ")"));
     }
-    for (JsonNode check : view.path("unverified")) {
-      output
-          .append("\n\n" + text(check, "check") + " (not verified)")
-          .append(optionalLine("  ", text(check, "consequence")))
-          .append(optionalLine("  Fix: ", text(check, "remedy")))
-          .append(optionalLine("", text(check, "statement").indent(4).stripTrailing()));
-    }
+    view.path("unverified").forEach(check -> output.append(formatCheck(check, " (not verified)")));
     return output.toString();
+  }
+
+  private static String formatCheck(JsonNode check, String qualifier) {
+    return "\n\n"
+        + text(check, "check")
+        + qualifier
+        + optionalLine("  ", text(check, "consequence"))
+        + optionalLine("  Fix: ", text(check, "remedy"))
+        + optionalLine("", text(check, "statement").indent(4).stripTrailing());
   }
 
   @Override

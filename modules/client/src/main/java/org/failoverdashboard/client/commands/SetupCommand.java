@@ -73,10 +73,10 @@ final class SetupCommand extends ClientCommand {
     if (confirmation.dryRun || print != null) {
       ObjectNode result = JsonTrees.object().put("cluster", plan.cluster());
       ArrayNode steps = result.putArray("steps");
-      plan.steps()
-          .forEach(step ->
-              step.details()
-                  .forEach(steps.addObject().put("title", step.title()).putArray("details")::add));
+      for (SetupPlan.Step step : plan.steps()) {
+        step.details()
+            .forEach(steps.addObject().put("title", step.title()).putArray("details")::add);
+      }
       plan.warnings().forEach(result.putArray("warnings")::add);
       session.printResult(result, plan + "\n\nNothing was changed.");
       if (print != null && !confirmation.dryRun) {
@@ -107,7 +107,7 @@ final class SetupCommand extends ClientCommand {
     } catch (ClientException e) {
       throw new ClientException(e.status(), e.getMessage() + "\nNothing was changed.", e);
     } catch (InvalidInputException e) {
-      throw new ClientException(ExitStatus.USAGE, e.getMessage() + "\nNothing was changed.", e);
+      throw ClientException.usage(e.getMessage() + "\nNothing was changed.", e);
     }
   }
 
@@ -142,16 +142,14 @@ final class SetupCommand extends ClientCommand {
   }
 
   private static void printHaproxy(ClientSession session, SetupPlan plan) {
-    session
-        .api()
-        .get(ApiClient.path("clusters", plan.cluster(), "clients"))
-        .path("settings")
-        .valueStream()
-        .filter(it -> text(it, "client").equals("HAProxy"))
-        .forEach(it ->
-            session.printMessage(
-                "\nPut this section in haproxy.cfg, reload HAProxy, and connect your clients to it:\n\n"
-                    + text(it, "text").replace("DASHBOARD_HOST", plan.dashboardAddress())));
+    JsonNode clients = session.api().get(ApiClient.path("clusters", plan.cluster(), "clients"));
+    for (JsonNode setting : clients.path("settings")) {
+      if (text(setting, "client").equals("HAProxy")) {
+        session.printMessage(
+            "\nPut this section in haproxy.cfg, reload HAProxy, and connect your clients to it:\n\n"
+                + text(setting, "text").replace("DASHBOARD_HOST", plan.dashboardAddress()));
+      }
+    }
   }
 
   private boolean wantsDrill(Terminal terminal, SetupPlan plan) {
@@ -160,11 +158,8 @@ final class SetupCommand extends ClientCommand {
         : terminal.interactive()
             && !confirmation.yes
             && !plan.steps().isEmpty()
-            && terminal
-                .ask(
-                    "A drill switches over and back. Clients that bypass HAProxy cannot write meanwhile.\nAllow drills and run one now? [y/N] ",
-                    "")
-                .matches("(?i)y|yes");
+            && terminal.confirm(
+                "A drill switches over and back. Clients that bypass HAProxy cannot write meanwhile.\nAllow drills and run one now?");
   }
 
   private static void writeScripts(ClientSession session, SetupPlan plan, Path directory) {
@@ -174,18 +169,13 @@ final class SetupCommand extends ClientCommand {
         // A temporary file is readable only by its owner.
         Path file =
             Files.writeString(Files.createTempFile(directory, "setup", ""), script.getValue());
+        Path target = directory.resolve(script.getKey() + ".sh");
         session.printMessage(
-            "Wrote "
-                + Files.move(
-                    file,
-                    directory.resolve(script.getKey() + ".sh"),
-                    StandardCopyOption.REPLACE_EXISTING));
+            "Wrote " + Files.move(file, target, StandardCopyOption.REPLACE_EXISTING));
       }
     } catch (IOException e) {
-      throw new ClientException(
-          ExitStatus.FAILED,
-          "Cannot write the scripts to " + directory + ". Choose a writable directory.",
-          e);
+      throw ClientException.failed(
+          "Cannot write the scripts to " + directory + ". Choose a writable directory.", e);
     }
     session.printMessage(
         "The scripts contain passwords. Run each with bash, as root on its host. Then repeat this command without --print for the remaining steps.");

@@ -40,11 +40,7 @@ record SetupJobs(ClientSession session) implements SetupPlan.Jobs {
   /** Follows the job of an interrupted setup instead of starting a second one. */
   private void run(String cluster, String kind, String path, ObjectNode request) {
     JsonNode job =
-        session
-            .api()
-            .get(ApiClient.path("clusters", cluster, "jobs"))
-            .path("items")
-            .valueStream()
+        JobCommand.listJobs(session.api(), cluster)
             .filter(it ->
                 text(it, "state").equals("RUNNING")
                     && text(it, "kind").equals(kind)
@@ -72,15 +68,9 @@ record SetupJobs(ClientSession session) implements SetupPlan.Jobs {
           return text(status, "primary").equals(primary)
               && text(status, "diagnosis/kind").equals("HEALTHY");
         })) {
-      throw new ClientException(
-          ExitStatus.FAILED,
-          "The drill did not return to "
-              + primary
-              + ". Run '"
-              + Cli.name()
-              + " show "
-              + cluster
-              + "' for the cause.");
+      throw ClientException.failed(
+          "The drill did not return to %s. Run '%s show %s' for the cause."
+              .formatted(primary, Cli.name(), cluster));
     }
   }
 

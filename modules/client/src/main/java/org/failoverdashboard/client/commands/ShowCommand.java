@@ -1,6 +1,7 @@
 package org.failoverdashboard.client.commands;
 
 import static org.failoverdashboard.client.commands.Fields.label;
+import static org.failoverdashboard.client.commands.Fields.lines;
 import static org.failoverdashboard.client.commands.Fields.optionalLine;
 import static org.failoverdashboard.client.commands.Fields.size;
 import static org.failoverdashboard.client.commands.Fields.text;
@@ -128,8 +129,7 @@ final class ShowCommand extends ViewCommand {
         optionalLine(
             "A switchover is scheduled for ", timestamp(view, "scheduled_switchover/begins_at")));
     notes.append(optionalLine("  Blocked: ", text(view, "scheduled_switchover/obstacle")));
-    view.path("warnings")
-        .forEach(warning -> notes.append(optionalLine("Warning: ", warning.asText())));
+    notes.append(lines("Warning: ", view.path("warnings"), JsonNode::asText));
     Table summary =
         new Table(
             "Cluster:",
@@ -149,10 +149,11 @@ final class ShowCommand extends ViewCommand {
     if (view.hasNonNull("job")) {
       addJob(summary, view.path("job"));
     }
-    StringBuilder output =
-        new StringBuilder(summary + "\n\n" + nodes + optionalLine("", notes.toString()));
-    view.path("nodes")
-        .forEach(node -> output.append(optionalLine("\n", LagView.formatDetails(node))));
-    return output + optionalLine("", LagView.formatWalRemoval(view));
+    return summary
+        + "\n\n"
+        + nodes
+        + optionalLine("", notes.toString())
+        + lines("\n", view.path("nodes"), LagView::formatDetails)
+        + optionalLine("", LagView.formatWalRemoval(view));
   }
 }

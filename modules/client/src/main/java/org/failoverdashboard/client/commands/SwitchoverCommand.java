@@ -83,8 +83,7 @@ final class SwitchoverCommand extends OperationCommand {
     }
     JsonNode switchover =
         findScheduled(session.api().get("/scheduled-switchovers"), cluster)
-            .orElseThrow(() ->
-                new ClientException(ExitStatus.REFUSED, cluster + " has no scheduled switchover."));
+            .orElseThrow(() -> ClientException.refused(cluster + " has no scheduled switchover."));
     return apply(
         session,
         ApiClient.path("clusters", cluster, "scheduled-switchovers", text(switchover, "id")),

@@ -7,7 +7,7 @@ import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.regex.Pattern;
 import org.failoverdashboard.client.ClientException;
-import org.failoverdashboard.client.ExitStatus;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** Parses durations and times on the command line. */
@@ -42,12 +42,16 @@ final class TimeArguments {
       }
       throw ClientException.usage(option + " must be in the future, but is " + time);
     } catch (DateTimeParseException e) {
-      throw new ClientException(
-          ExitStatus.USAGE,
+      throw ClientException.usage(
           option
               + " must be a duration such as 2h, or a time with an offset such as 2030-01-31T22:00Z, not "
               + text,
           e);
     }
+  }
+
+  /** Parses an optional {@code --until} into the timestamp of a request. */
+  static @Nullable String parseUntil(@Nullable String text, Instant now) {
+    return text == null ? null : parseFutureTime("--until", text, now).toString();
   }
 }

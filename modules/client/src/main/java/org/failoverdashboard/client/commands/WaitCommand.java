@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 import java.util.function.Function;
 import org.failoverdashboard.client.ApiClient;
-import org.failoverdashboard.client.ApiException;
 import org.failoverdashboard.client.ClientCommand;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
@@ -38,22 +37,16 @@ final class WaitCommand extends ClientCommand {
         .or(() -> follow(session, ApiClient.path("operations", id), Progress::ofOperation))
         .or(() -> follow(session, ApiClient.path("moves", id), Progress::ofMove))
         .orElseThrow(() ->
-            new ClientException(
-                ExitStatus.FAILED,
+            ClientException.failed(
                 "There is no operation " + id + ". A restart or rebuild also needs --cluster."));
   }
 
   /** Returns empty if the resource does not exist. */
   private Optional<ExitStatus> follow(
       ClientSession session, String path, Function<JsonNode, Progress> reader) {
-    JsonNode current;
-    try {
-      current = session.api().get(path);
-    } catch (ApiException e) {
-      if (e.isNotFound()) {
-        return Optional.empty();
-      }
-      throw e;
+    JsonNode current = session.api().find(path).orElse(null);
+    if (current == null) {
+      return Optional.empty();
     }
     Progress progress = reader.apply(current);
     if (progress.needsUser() && !follower.noWait) {

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.failoverdashboard.client.ClientException;
-import org.failoverdashboard.client.ExitStatus;
+import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.client.setup.ClusterLayout.Member;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.edits.ClusterDiscovery;
@@ -32,13 +32,13 @@ import org.jspecify.annotations.Nullable;
 final class ClusterFinder {
   private final OperatorSsh ssh;
   private final SetupOptions options;
-  private final List<JsonNode> registeredClusters;
+  private final JsonNode registeredClusters;
   private final Map<HostPort, HostReport> reports = new HashMap<>();
 
   ClusterFinder(OperatorSsh ssh, SetupOptions options, JsonNode inventory) {
     this.ssh = ssh;
     this.options = options;
-    this.registeredClusters = inventory.path("clusters").valueStream().toList();
+    this.registeredClusters = inventory.path("clusters");
   }
 
   /**
@@ -50,10 +50,8 @@ final class ClusterFinder {
       return withNewStandby(options.standbyOf, start, registeredCluster);
     }
     if (registeredCluster.isPresent()) {
-      return layout(
-          registeredCluster.get().path("name").asText(),
-          registeredCluster.get(),
-          inventoryMembers(registeredCluster.get(), null));
+      JsonNode cluster = registeredCluster.get();
+      return layout(cluster.path("name").asText(), cluster, inventoryMembers(cluster, null));
     }
     registeredCluster =
         findByAddress(
@@ -86,16 +84,15 @@ final class ClusterFinder {
                 ClientException.usage(
                     "There is no cluster " + name + ". Set up its primary first."));
     if (owner.filter(it -> !it.equals(cluster)).isPresent()) {
-      throw refusal(address + " belongs to the cluster " + owner.get().path("name").asText() + ".");
+      throw ClientException.refused(
+          address + " belongs to the cluster " + owner.get().path("name").asText() + ".");
     }
     List<Member> members = inventoryMembers(cluster, address);
     if (owner.isEmpty()) {
       if (!isUnused(inspect(address))) {
-        throw refusal(
-            address
-                + " already holds data. If it is a standby of "
-                + name
-                + ", omit --standby-of. Otherwise stop it and empty its data directory.");
+        throw ClientException.refused(
+            "%s already holds data. If it is a standby of %s, omit --standby-of. Otherwise stop it and empty its data directory."
+                .formatted(address, name));
       }
       members.add(member(unusedNodeName(name, address, members), address, address, true));
     }
@@ -113,12 +110,12 @@ final class ClusterFinder {
     for (JsonNode node : cluster.path("nodes")) {
       String name = node.path("name").asText();
       HostPort address = address(node);
+      HostPort replicationAddress = replicationAddress(node);
       boolean primary = node.path("role").asText().equals("primary");
       try {
         boolean needsCopy = !primary && address.equals(newStandby) && isUnused(inspect(address));
         members.add(
-            primary ? 0 : members.size(),
-            member(name, address, replicationAddress(node), needsCopy));
+            primary ? 0 : members.size(), member(name, address, replicationAddress, needsCopy));
       } catch (ClientException e) {
         if (!node.path("maintenance").asBoolean()) {
           throw new ClientException(
@@ -127,15 +124,10 @@ final class ClusterFinder {
                   + (primary ? "" : "\nTo continue without " + name + ", put it in maintenance."),
               e);
         }
+        List<String> resolved = ipAddresses(address, replicationAddress);
         members.add(
             new Member(
-                name,
-                address,
-                replicationAddress(node),
-                ipAddresses(address, replicationAddress(node)),
-                new HostReport(""),
-                true,
-                false));
+                name, address, replicationAddress, resolved, new HostReport(""), true, false));
       }
     }
     return members;
@@ -146,7 +138,7 @@ final class ClusterFinder {
         inspect(start)
             .server()
             .orElseThrow(() ->
-                refusal(
+                ClientException.refused(
                     "PostgreSQL is not running at "
                         + start
                         + ". Start it. To make it a new standby, add --standby-of CLUSTER."));
@@ -168,8 +160,7 @@ final class ClusterFinder {
             first,
             this::query);
     if (!discovered.complete()) {
-      throw new ClientException(
-          ExitStatus.FAILED,
+      throw ClientException.failed(
           discovered.notes().stream()
               .filter(note -> !note.contains(" streams as "))
               .collect(Collectors.joining("\n"))
@@ -208,7 +199,7 @@ final class ClusterFinder {
     if (inventory.hasNonNull("patroni")
         || inventory.hasNonNull("cloudnativepg")
         || members.stream().anyMatch(it -> !it.report().values("manager").isEmpty())) {
-      throw refusal(
+      throw ClientException.refused(
           "Another failover manager runs this cluster. Use 'failover add' to monitor it.");
     }
     ClusterLayout layout = new ClusterLayout(name, inventory, List.copyOf(members));
@@ -218,13 +209,14 @@ final class ClusterFinder {
             .report()
             .server()
             .filter(it -> !it.inRecovery() && !layout.primary().needsCopy())
-            .orElseThrow(
-                () -> refusal(name + " has no running primary. Start it or fail over first."));
+            .orElseThrow(() ->
+                ClientException.refused(
+                    name + " has no running primary. Start it or fail over first."));
     String version = layout.primary().report().value("version");
     for (Member member : layout.reachableMembers()) {
       HostReport report = member.report();
       if (!report.value("version").equals(version)) {
-        throw refusal(
+        throw ClientException.refused(
             "%s has PostgreSQL %s, but the primary has %s. Install that version."
                 .formatted(member.address(), report.value("version"), version));
       }
@@ -233,17 +225,17 @@ final class ClusterFinder {
               .server()
               .filter(it -> !it.systemIdentifier().equals(primary.systemIdentifier()))
               .isPresent()) {
-        throw refusal(
+        throw ClientException.refused(
             member.address()
                 + " runs another database than the primary. Correct the node's address, or stop that server.");
       }
       if (!report.value("hba_error").isEmpty()) {
-        throw refusal(
+        throw ClientException.refused(
             "pg_hba.conf on %s cannot be reloaded: %s. Correct it first."
                 .formatted(member.address().host(), report.value("hba_error")));
       }
       if (report.values("host_key").isEmpty()) {
-        throw refusal(
+        throw ClientException.refused(
             "No SSH host key was found on "
                 + member.address().host()
                 + ". Check the output of 'sshd -T' there.");
@@ -255,14 +247,8 @@ final class ClusterFinder {
   private Member member(
       String name, HostPort address, HostPort replicationAddress, boolean needsCopy) {
     HostReport report = inspect(address);
-    return new Member(
-        name,
-        address,
-        replicationAddress,
-        ipAddresses(address, replicationAddress),
-        report,
-        false,
-        needsCopy);
+    List<String> resolved = ipAddresses(address, replicationAddress);
+    return new Member(name, address, replicationAddress, resolved, report, false, needsCopy);
   }
 
   private HostReport inspect(HostPort address) {
@@ -291,21 +277,18 @@ final class ClusterFinder {
   }
 
   private Optional<JsonNode> findByName(String name) {
-    return registeredClusters.stream()
-        .filter(it -> it.path("name").asText().equals(name))
-        .findFirst();
+    return JsonTrees.findByName(registeredClusters, name);
   }
 
   private Optional<JsonNode> findByAddress(List<HostPort> addresses) {
-    return registeredClusters.stream()
-        .filter(cluster ->
-            cluster
-                .path("nodes")
-                .valueStream()
-                .anyMatch(node ->
-                    addresses.contains(address(node))
-                        || addresses.contains(replicationAddress(node))))
-        .findFirst();
+    for (JsonNode cluster : registeredClusters) {
+      for (JsonNode node : cluster.path("nodes")) {
+        if (addresses.contains(address(node)) || addresses.contains(replicationAddress(node))) {
+          return Optional.of(cluster);
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private static HostPort address(JsonNode node) {
@@ -328,17 +311,12 @@ final class ClusterFinder {
             .forEach(resolvedAddresses::add);
       } catch (UnknownHostException unknown) {
         if (resolvedAddresses.isEmpty()) {
-          throw new ClientException(
-              ExitStatus.FAILED,
+          throw ClientException.failed(
               "Cannot resolve " + address.host() + " for pg_hba.conf. Use its IP address.",
               unknown);
         }
       }
     }
     return List.copyOf(resolvedAddresses);
-  }
-
-  private static ClientException refusal(String message) {
-    return new ClientException(ExitStatus.REFUSED, message);
   }
 }

@@ -3,6 +3,7 @@ package org.failoverdashboard.client.setup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.List;
+import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.postgres.QuorumStandbyNames;
@@ -41,11 +42,7 @@ record ClusterLayout(String name, JsonNode inventory, List<Member> members) {
 
   /** Returns a node's entry in the inventory; a missing node for a new one. */
   JsonNode inventoryEntry(Member member) {
-    return inventory
-        .path("nodes")
-        .valueStream()
-        .filter(node -> node.path("name").asText().equals(member.name()))
-        .findFirst()
+    return JsonTrees.findByName(inventory.path("nodes"), member.name())
         .orElse(MissingNode.getInstance());
   }
 

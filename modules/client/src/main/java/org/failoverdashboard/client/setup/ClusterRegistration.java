@@ -12,7 +12,6 @@ import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ApiException;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
-import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.client.setup.ClusterLayout.Member;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
@@ -47,8 +46,7 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
         .findFirst()
         .map(match -> match.group(1))
         .orElseThrow(() ->
-            new ClientException(
-                ExitStatus.FAILED,
+            ClientException.failed(
                 "Failover Dashboard did not return "
                     + description
                     + ". Check its log and its network."));
@@ -87,14 +85,7 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
   }
 
   Optional<JsonNode> hostAccess(Member member) {
-    try {
-      return Optional.of(session.api().get(hostAccessPath(member)));
-    } catch (ApiException e) {
-      if (e.isNotFound()) {
-        return Optional.empty();
-      }
-      throw e;
-    }
+    return session.api().find(hostAccessPath(member));
   }
 
   void setHostAccess(Member member, JsonNode access) {
@@ -134,19 +125,17 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
   }
 
   private void retry(Runnable request) {
-    boolean accepted =
-        session.await(
-            SETTLE_TIME,
-            () -> {
-              try {
-                request.run();
-                return true;
-              } catch (ApiException e) {
-                return false;
-              }
-            });
-    if (!accepted) {
+    if (!session.await(SETTLE_TIME, () -> succeeds(request))) {
       request.run();
+    }
+  }
+
+  private static boolean succeeds(Runnable request) {
+    try {
+      request.run();
+      return true;
+    } catch (ApiException e) {
+      return false;
     }
   }
 

@@ -71,14 +71,12 @@ record HostConfiguration(
             ? "replication,postgres"
             : "replication";
     boolean tls = member.report().value("ssl").equals("on");
-    List<Rule> rules =
-        new ArrayList<>(
-            List.of(
-                new Rule(accounts.monitoring, database, dashboardAddresses),
-                new Rule(accounts.rewind, database, nodeAddresses)));
+    List<Rule> rules = new ArrayList<>();
+    rules.add(new Rule(accounts.monitoring, database, dashboardAddresses));
+    rules.add(new Rule(accounts.rewind, database, nodeAddresses));
     accounts.replicationAccounts.forEach(
         account -> rules.add(new Rule(account, replication, nodeAddresses)));
-    return hbaLines(
+    return sortedLines(
         rules.stream()
             .filter(rule -> rule.account().role().createdBySetup() == createdBySetup)
             .flatMap(rule -> rule.hbaLines(tls)));
@@ -88,15 +86,10 @@ record HostConfiguration(
     Stream<String> hbaLines(boolean serverHasTls) {
       String type =
           serverHasTls && !"disable".equals(account.tls().get("sslmode")) ? "hostssl" : "host";
+      String user = NodeSetupScript.inFile(account.role().name());
+      String method = account.role().authenticationMethod();
       return addresses.stream()
-          .map(address ->
-              String.join(
-                  " ",
-                  type,
-                  database,
-                  NodeSetupScript.inFile(account.role().name()),
-                  toCidr(address),
-                  account.role().authenticationMethod()));
+          .map(address -> String.join(" ", type, database, user, toCidr(address), method));
     }
   }
 
@@ -116,18 +109,15 @@ record HostConfiguration(
     if (accounts.monitoring.role().createdBySetup()) {
       storedAccounts.add(accounts.monitoring);
     }
-    return hbaLines(
-        storedAccounts.stream()
-            .flatMap(account ->
-                Stream.ofNullable(account.password())
-                    .flatMap(password ->
-                        peers()
-                            .map(peer ->
-                                peer
-                                    + ":*:"
-                                    + escape(account.role().name(), ":")
-                                    + ":"
-                                    + escape(password, ":")))));
+    List<String> lines = new ArrayList<>();
+    for (Account account : storedAccounts) {
+      String password = account.password();
+      if (password != null) {
+        String credentials = escape(account.role().name(), ":") + ":" + escape(password, ":");
+        peers().forEach(peer -> lines.add(peer + ":*:" + credentials));
+      }
+    }
+    return sortedLines(lines.stream());
   }
 
   private String scriptSettings() {
@@ -155,7 +145,7 @@ record HostConfiguration(
     return value.replaceAll("[\\\\" + characters + "]", "\\\\$0");
   }
 
-  private static String hbaLines(Stream<String> lines) {
+  private static String sortedLines(Stream<String> lines) {
     return lines.distinct().sorted().collect(Collectors.joining("\n"));
   }
 }

@@ -6,7 +6,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.client.ClientException;
-import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.regions.api.postgres.ServerFacts;
@@ -45,8 +44,7 @@ final class HostReport {
     try {
       return values(name).stream().findFirst().map(ConnectionString::parse);
     } catch (IllegalArgumentException e) {
-      throw new ClientException(
-          ExitStatus.FAILED, "Cannot read the " + name + " of a node: " + e.getMessage(), e);
+      throw ClientException.failed("Cannot read the " + name + " of a node: " + e.getMessage(), e);
     }
   }
 

@@ -16,7 +16,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.failoverdashboard.client.ClientException;
-import org.failoverdashboard.client.ExitStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,8 +94,7 @@ final class OperatorSsh {
         exit.errors().contains("sudo")
             ? "\nYour SSH user needs sudo there. Without a terminal, sudo must not ask for a password."
             : "";
-    throw new ClientException(
-        ExitStatus.FAILED,
+    throw ClientException.failed(
         exit.code() == SSH_ERROR_EXIT_CODE
             ? "Cannot reach %1$s over SSH: %2$s\nCheck that 'ssh %1$s' works for you."
                 .formatted(host, exit.errors())
@@ -125,8 +123,7 @@ final class OperatorSsh {
         Future<String> errors = read(process.getErrorStream());
         Thread.ofPlatform().daemon().start(() -> send(process, input));
         if (!process.waitFor(TIMEOUT)) {
-          throw new ClientException(
-              ExitStatus.FAILED,
+          throw ClientException.failed(
               host + " did not finish within 3 minutes. Check its load and its disks.");
         }
         return new Exit(process.exitValue(), output.get(), errors.get().replace("\r", "").strip());
@@ -134,14 +131,11 @@ final class OperatorSsh {
         process.destroy();
       }
     } catch (IOException | ExecutionException e) {
-      throw new ClientException(
-          ExitStatus.FAILED,
-          "Cannot run ssh: " + e.getMessage() + ". Install the OpenSSH client.",
-          e);
+      throw ClientException.failed(
+          "Cannot run ssh: " + e.getMessage() + ". Install the OpenSSH client.", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new ClientException(
-          ExitStatus.FAILED, "Interrupted while waiting for " + host + ".", e);
+      throw ClientException.failed("Interrupted while waiting for " + host + ".", e);
     }
   }
 

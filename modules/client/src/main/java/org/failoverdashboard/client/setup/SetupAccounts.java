@@ -11,7 +11,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.client.ClientException;
-import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
 import org.jspecify.annotations.Nullable;
@@ -112,8 +111,7 @@ final class SetupAccounts {
             ? account(name, "CONNECTION LIMIT 20", Map.of())
             : findExistingAccount(name, Map.of())
                 .orElseThrow(() ->
-                    new ClientException(
-                        ExitStatus.REFUSED,
+                    ClientException.refused(
                         "The monitoring role "
                             + name
                             + " was not found. Create it, and grant it pg_monitor."));
@@ -125,8 +123,7 @@ final class SetupAccounts {
       return account;
     }
     if (primary.number("version") < FIRST_VERSION_WITH_PARAMETER_GRANTS) {
-      throw new ClientException(
-          ExitStatus.REFUSED,
+      throw ClientException.refused(
           "Before PostgreSQL 15, a failover needs a superuser. Create one, and give it with --user and --password-file.");
     }
     statements.add(
@@ -144,19 +141,16 @@ final class SetupAccounts {
   private void addStreamingAccount(ConnectionString connection) {
     String name = connection.value("user").orElse(primary.value("owner"));
     if (replicationAccounts.stream().noneMatch(it -> it.role().name().equals(name))) {
-      findExistingAccount(
-              name, parameters(connection, "sslmode", "sslrootcert", "sslcert", "sslkey"))
-          .filter(it -> it.password() != null)
-          .ifPresentOrElse(
-              replicationAccounts::add,
-              () -> {
-                if (!name.equals(REPLICATION_ROLE)) {
-                  warnings.add(
-                      "No host has a valid password for the replication role "
-                          + name
-                          + ", so its logins are tested but not set up. If it has one, give it with --password-file.");
-                }
-              });
+      Map<String, String> tls =
+          parameters(connection, "sslmode", "sslrootcert", "sslcert", "sslkey");
+      Account account = findExistingAccount(name, tls).orElse(null);
+      if (account != null && account.password() != null) {
+        replicationAccounts.add(account);
+      } else if (!name.equals(REPLICATION_ROLE)) {
+        warnings.add(
+            "No host has a valid password for the replication role %s, so its logins are tested but not set up. If it has one, give it with --password-file."
+                .formatted(name));
+      }
     }
   }
 
@@ -187,8 +181,7 @@ final class SetupAccounts {
 
   private static Account requirePassword(Account account) {
     if (account.password() == null) {
-      throw new ClientException(
-          ExitStatus.REFUSED,
+      throw ClientException.refused(
           "The role "
               + account
               + " already exists, and setup does not change its password. Give that password with --password-file.");

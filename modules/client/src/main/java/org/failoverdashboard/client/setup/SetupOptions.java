@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.client.ClientException;
-import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.jspecify.annotations.Nullable;
@@ -135,8 +134,7 @@ public final class SetupOptions {
           throw new IllegalArgumentException(address);
         }
       } catch (IllegalArgumentException e) {
-        throw new ClientException(
-            ExitStatus.USAGE,
+        throw ClientException.usage(
             "--dashboard-addresses takes IP addresses or ranges such as 10.0.0.0/24, not "
                 + address
                 + ".",
@@ -155,10 +153,8 @@ public final class SetupOptions {
           .lines()
           .toList();
     } catch (IOException e) {
-      throw new ClientException(
-          ExitStatus.USAGE,
-          "Cannot read " + passwordFile + ". Check that the file exists and is readable.",
-          e);
+      throw ClientException.usage(
+          "Cannot read " + passwordFile + ". Check that the file exists and is readable.", e);
     }
   }
 }

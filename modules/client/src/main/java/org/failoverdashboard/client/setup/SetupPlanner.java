@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
-import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.client.Table;
@@ -93,14 +92,14 @@ public final class SetupPlanner {
     planJobs(jobs);
     planSynchronousReplication(durability);
     Table nodes = new Table("NODE", "ROLE", "ADDRESS", "REGION");
-    cluster
-        .members()
-        .forEach(it ->
-            nodes.add(
-                it.name(),
-                it.equals(cluster.primary()) ? "primary" : "standby",
-                it.address().toString(),
-                regions.getOrDefault(it.name(), "")));
+    for (Member member : cluster.members()) {
+      String role = member.equals(cluster.primary()) ? "primary" : "standby";
+      nodes.add(
+          member.name(),
+          role,
+          member.address().toString(),
+          regions.getOrDefault(member.name(), ""));
+    }
     return new SetupPlan(
         cluster.name(),
         nodes.toString(),
@@ -227,12 +226,9 @@ public final class SetupPlanner {
   private void planJobs(SetupPlan.Jobs jobs) {
     for (Member member : cluster.members()) {
       if (member.needsCopy()) {
-        addStep(
+        addJob(
             "Copy the primary's data to " + member.name(),
-            () -> {
-              registration.awaitMonitoring();
-              jobs.rebuild(cluster.name(), member.name());
-            });
+            () -> jobs.rebuild(cluster.name(), member.name()));
         warnings.add(
             "Settings for memory, archiving and extensions are not copied to "
                 + member.name()
@@ -247,24 +243,17 @@ public final class SetupPlanner {
       return;
     }
     if (questions.askRestart()) {
-      addStep(
-          "Restart "
-              + formatNames(pendingMembers)
-              + ", one at a time"
-              + (pendingMembers.contains(cluster.primary())
-                  ? "; writes stop while the primary restarts"
-                  : ""),
-          () -> {
-            registration.awaitMonitoring();
-            jobs.restart(cluster.name());
-          });
+      String outage =
+          pendingMembers.contains(cluster.primary())
+              ? "; writes stop while the primary restarts"
+              : "";
+      addJob(
+          "Restart " + formatNames(pendingMembers) + ", one at a time" + outage,
+          () -> jobs.restart(cluster.name()));
     } else {
       warnings.add(
-          "A failed primary needs a full copy until you restart "
-              + formatNames(pendingMembers)
-              + ". Use --restart on, or 'failover restart "
-              + cluster.name()
-              + " --pending-only'.");
+          "A failed primary needs a full copy until you restart %s. Use --restart on, or 'failover restart %s --pending-only'."
+              .formatted(formatNames(pendingMembers), cluster.name()));
     }
   }
 
@@ -275,14 +264,12 @@ public final class SetupPlanner {
       return;
     }
     if (cluster.hasOwnStandbyNames()) {
-      throw new ClientException(
-          ExitStatus.REFUSED,
+      throw ClientException.refused(
           "The primary has your own synchronous_standby_names. Use --durability keep, or reset that setting on every node.");
     }
     if (durability == Durability.ASYNC) {
       if (!current.equals("none")) {
-        throw new ClientException(
-            ExitStatus.REFUSED,
+        throw ClientException.refused(
             "Synchronous replication is on. Turn it off first, with 'failover add "
                 + cluster.primary().address()
                 + " --lose-nothing off'.");
@@ -290,8 +277,7 @@ public final class SetupPlanner {
       return;
     }
     if (cluster.members().size() == 1) {
-      throw new ClientException(
-          ExitStatus.REFUSED,
+      throw ClientException.refused(
           "Synchronous replication needs a standby, and none is streaming. Omit --durability, then add one with --standby-of.");
     }
     String goal = durability.name().toLowerCase(Locale.ROOT);
@@ -310,6 +296,15 @@ public final class SetupPlanner {
             + (durability == Durability.REGION ? " in another region, if there is one" : "")
             + (action == null ? "" : "; without one, they " + action.word()),
         () -> registration.enableSynchronousReplication(goal, action));
+  }
+
+  private void addJob(String title, Runnable job) {
+    addStep(
+        title,
+        () -> {
+          registration.awaitMonitoring();
+          job.run();
+        });
   }
 
   private void addStep(String title, Runnable action) {
