@@ -59,11 +59,8 @@ public final class BinaryCache {
     if (url == null) {
       throw new EmbeddedServerException(
           Reason.UNPACK_FAILED,
-          "No server binary was found for this platform (expected "
-              + resource
-              + "). Linux and macOS on amd64 or arm64 are supported. On those platforms,"
-              + " build and run Failover Dashboard as the same user, so that its"
-              + " libraries are readable.");
+          "No server binary was found for this platform (expected %s). Linux and macOS on amd64 or arm64 are supported. On those platforms, build and run Failover Dashboard as the same user, so that its libraries are readable."
+              .formatted(resource));
     }
     try {
       createOwnDirectory();

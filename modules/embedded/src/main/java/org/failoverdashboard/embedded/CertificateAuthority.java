@@ -1,7 +1,6 @@
 package org.failoverdashboard.embedded;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -99,11 +98,7 @@ public final class CertificateAuthority {
   }
 
   private KeyStore loadKeyStore() throws IOException, GeneralSecurityException {
-    KeyStore keyStore = KeyStore.getInstance("PKCS12");
-    try (InputStream in = Files.newInputStream(keyStoreFile)) {
-      keyStore.load(in, PASSWORD.toCharArray());
-    }
-    return keyStore;
+    return KeyStore.getInstance(keyStoreFile.toFile(), PASSWORD.toCharArray());
   }
 
   private static String toPem(Certificate... chain) throws GeneralSecurityException {

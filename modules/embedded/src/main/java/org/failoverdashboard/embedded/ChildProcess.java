@@ -58,15 +58,6 @@ public final class ChildProcess {
     return new ChildProcess(ChildProcessLauncher.start(user, builder), log, logStart);
   }
 
-  /**
-   * Runs it when this JVM is asked to end. Children that it ends in order are not killed before.
-   *
-   * @param name of the thread
-   */
-  public static void onShutdown(String name, Runnable close) {
-    ChildProcessLauncher.onShutdown(name, close);
-  }
-
   public long pid() {
     return process.pid();
   }

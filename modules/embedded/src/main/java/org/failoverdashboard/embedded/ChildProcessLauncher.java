@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * Starts every child from one thread that lives as long as the JVM: Linux sends a child its
  * parent-death signal when the <em>thread</em> that forked it ends.
  */
-final class ChildProcessLauncher {
+public final class ChildProcessLauncher {
   /** By its path: a service may have none to look for programs. */
   private static final Optional<Path> SETPRIV =
       Stream.of("/usr/bin/setpriv", "/bin/setpriv")
@@ -61,8 +61,8 @@ final class ChildProcessLauncher {
         .addShutdownHook(new Thread(ChildProcessLauncher::killAll, "end-child-processes"));
   }
 
-  /** Has children ended in order when this JVM ends; all shutdown hooks run at once. */
-  static void onShutdown(String name, Runnable close) {
+  /** Registers a shutdown hook. No child is killed until it has finished. */
+  public static void onShutdown(String name, Runnable close) {
     Runnable shutdownHook =
         () -> {
           try {

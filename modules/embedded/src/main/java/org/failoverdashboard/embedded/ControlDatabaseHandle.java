@@ -8,7 +8,6 @@ import javax.sql.DataSource;
 import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.jdbc.MultiHostDataSource;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +18,6 @@ import org.postgresql.ds.PGSimpleDataSource;
  * server if necessary.
  */
 public final class ControlDatabaseHandle implements AutoCloseable {
-  private static final String DEFAULT_NAME = ControlDatabaseRoles.DATABASE;
 
   private final DataSource source;
   private final @Nullable PostgresServer startedServer;
@@ -38,18 +36,16 @@ public final class ControlDatabaseHandle implements AutoCloseable {
     }
     if (!Files.exists(settings.directory().resolve("control").resolve("PG_VERSION"))) {
       throw new EmbeddedServerException(
-          Reason.NOT_STARTED,
-          "There is no control database in "
-              + settings.directory()
-              + ". Specify the data directory with --data, or an external database with"
-              + " FAILOVER_DB_HOST.");
+          "There is no control database in %s. Specify the data directory with --data, or an external database with FAILOVER_DB_HOST."
+              .formatted(settings.directory()));
     }
     InstallationSecrets.requireForExistingDatabase(settings);
     InstallationSecrets secrets = InstallationSecrets.in(settings.directory());
     PostgresServer server = DashboardServer.database(settings, secrets, time);
     int existingPort = runningPort(server);
     if (existingPort > 0) {
-      return new ControlDatabaseHandle(embeddedDataSource(existingPort, secrets), null);
+      return new ControlDatabaseHandle(
+          embeddedDataSource(existingPort, ControlDatabaseRoles.RUNTIME_ROLE, secrets), null);
     }
     Platform.refuseRoot(settings.directory());
     return start(server, ControlDatabaseRoles.RUNTIME_ROLE, secrets);
@@ -79,18 +75,17 @@ public final class ControlDatabaseHandle implements AutoCloseable {
       return server.findRunningServerPort().orElse(0);
     } catch (IOException e) {
       throw new EmbeddedServerException(
-          Reason.NOT_STARTED, "Cannot read " + server.dataDirectory() + ": " + e.getMessage(), e);
+          "Cannot read " + server.dataDirectory() + ": " + e.getMessage(), e);
     }
   }
 
-  /** To read and to append, which is what tools do with a database that is there. */
-  private static DataSource embeddedDataSource(int port, InstallationSecrets secrets) {
-    return embeddedDataSource(port, ControlDatabaseRoles.RUNTIME_ROLE, secrets);
-  }
-
-  static DataSource embeddedDataSource(int port, String role, InstallationSecrets secrets) {
+  private static DataSource embeddedDataSource(int port, String role, InstallationSecrets secrets) {
     return createDataSource(
-        "127.0.0.1", Integer.toString(port), DEFAULT_NAME, role, secrets.passwordOf(role));
+        "127.0.0.1",
+        Integer.toString(port),
+        ControlDatabaseRoles.DATABASE,
+        role,
+        secrets.passwordOf(role));
   }
 
   private static DataSource externalDataSource(DashboardServerSettings settings) {
@@ -123,11 +118,6 @@ public final class ControlDatabaseHandle implements AutoCloseable {
             user,
             password);
     source.setPrepareThreshold(Setting.DB_PREPARE_THRESHOLD.read(Integer.class, environment));
-    return configureTls(source, settings);
-  }
-
-  private static DataSource configureTls(
-      PGSimpleDataSource source, DashboardServerSettings settings) {
     try {
       ServerTls tls =
           ServerTls.of(
@@ -139,7 +129,7 @@ public final class ControlDatabaseHandle implements AutoCloseable {
       }
       return source;
     } catch (IllegalArgumentException | SQLException e) {
-      throw new EmbeddedServerException(Reason.NOT_STARTED, String.valueOf(e.getMessage()), e);
+      throw new EmbeddedServerException(String.valueOf(e.getMessage()), e);
     }
   }
 

@@ -49,13 +49,11 @@ public record ControlDatabaseHosts(List<HostPort> servers) {
 
   static ControlDatabaseHosts of(String hosts, String port) {
     if (!port.strip().matches("\\d{1,5}")) {
-      throw new EmbeddedServerException(
-          EmbeddedServerException.Reason.NOT_STARTED, "FAILOVER_DB_PORT is not a port: " + port);
+      throw new EmbeddedServerException("FAILOVER_DB_PORT is not a port: " + port);
     }
     return parse(hosts, Integer.parseInt(port.strip()))
         .orElseThrow(() ->
             new EmbeddedServerException(
-                EmbeddedServerException.Reason.NOT_STARTED,
                 "FAILOVER_DB_HOST must be " + FORMAT_HINT + ", but is: " + hosts));
   }
 

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +61,7 @@ public final class DashboardServer implements AutoCloseable {
     if (mustBecomeReady(settings)) {
       LibertyServer.nonLocalAddressWarning("http", settings.environment())
           .ifPresent(addressError -> {
-            throw new EmbeddedServerException(Reason.NOT_STARTED, addressError);
+            throw new EmbeddedServerException(addressError);
           });
     }
   }

@@ -21,6 +21,14 @@ public final class EmbeddedServerException extends RuntimeException {
 
   private final Reason reason;
 
+  EmbeddedServerException(String message) {
+    this(Reason.NOT_STARTED, message);
+  }
+
+  EmbeddedServerException(String message, Throwable cause) {
+    this(Reason.NOT_STARTED, message, cause);
+  }
+
   public EmbeddedServerException(Reason reason, String message) {
     this(reason, message, null);
   }
@@ -28,6 +36,13 @@ public final class EmbeddedServerException extends RuntimeException {
   public EmbeddedServerException(Reason reason, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.reason = reason;
+  }
+
+  static EmbeddedServerException portTaken(String server, int port) {
+    return new EmbeddedServerException(
+        Reason.PORT_TAKEN,
+        "Port %s is in use by another process, but %s needs it. Stop that process or choose another port."
+            .formatted(port, server));
   }
 
   public Reason reason() {

@@ -89,10 +89,8 @@ record Initdb(PostgresSettings settings) {
     if (parent != null && !settings.user().canEnter(parent)) {
       throw new EmbeddedServerException(
           Reason.UNREACHABLE_DIRECTORY,
-          "PostgreSQL cannot run as root, and other users cannot access "
-              + parent
-              + ". Choose a directory that all users can access, or run this command as a"
-              + " normal user.");
+          "PostgreSQL cannot run as root, and other users cannot access %s. Choose a directory that all users can access, or run this command as a normal user."
+              .formatted(parent));
     }
   }
 }

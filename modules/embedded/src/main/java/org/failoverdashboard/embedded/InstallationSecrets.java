@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -20,7 +19,6 @@ import java.util.Base64;
 import java.util.Properties;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,7 +100,6 @@ public record InstallationSecrets(
         && Files.exists(directory.resolve("control").resolve("PG_VERSION"))
         && !existIn(directory)) {
       throw new EmbeddedServerException(
-          Reason.NOT_STARTED,
           "The control database in %s cannot be opened without its %s. Nothing was changed. Copy that file from the original data directory, or restore a backup into a new directory (./failover restore FILE --data DIR)."
               .formatted(directory, FILE));
     }
@@ -211,8 +208,7 @@ public record InstallationSecrets(
     }
     properties.setProperty("control.password", controlPassword);
     properties.setProperty("redis.password", redisPassword);
-    Files.createFile(
-        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Files.createFile(file, FileOperations.OWNER_ONLY);
     try (Writer writer = Files.newBufferedWriter(file)) {
       properties.store(writer, null);
     }

@@ -90,20 +90,12 @@ public final class LibertyServer implements AutoCloseable {
    */
   public static URI uri(String scheme, Map<String, String> variables, int port) {
     String host = host(scheme, variables);
+    String address = WILDCARD_HOST_PATTERN.matcher(host).matches() ? "127.0.0.1" : host;
     try {
-      return new URI(
-          scheme,
-          null,
-          WILDCARD_HOST_PATTERN.matcher(host).matches() ? "127.0.0.1" : host,
-          port,
-          null,
-          null,
-          null);
+      return new URI(scheme, null, address, port, null, null, null);
     } catch (URISyntaxException e) {
       throw new EmbeddedServerException(
-          Reason.NOT_STARTED,
-          hostSetting(scheme).variable() + " is not a valid host name or address: " + host,
-          e);
+          hostSetting(scheme).variable() + " is not a valid host name or address: " + host, e);
     }
   }
 
@@ -137,8 +129,7 @@ public final class LibertyServer implements AutoCloseable {
               settings.outputDirectory(),
               log());
     } catch (IOException e) {
-      throw new EmbeddedServerException(
-          Reason.NOT_STARTED, "Cannot start Liberty: " + e.getMessage(), e);
+      throw new EmbeddedServerException("Cannot start Liberty: " + e.getMessage(), e);
     }
   }
 
@@ -155,8 +146,7 @@ public final class LibertyServer implements AutoCloseable {
       prepare();
       ProcessReplacer.exec(command(), variables);
     } catch (IOException e) {
-      throw new EmbeddedServerException(
-          Reason.NOT_STARTED, "Cannot start Liberty: " + e.getMessage(), e);
+      throw new EmbeddedServerException("Cannot start Liberty: " + e.getMessage(), e);
     }
   }
 
@@ -357,8 +347,7 @@ public final class LibertyServer implements AutoCloseable {
   private void dropOldCaches() throws IOException {
     Path buildMarker = settings.outputDirectory().resolve(CACHED_BUILD_FILE);
     if (!Files.exists(buildMarker) || !Files.readString(buildMarker).equals(buildChecksum)) {
-      BinaryCache.deleteTree(
-          settings.outputDirectory().resolve(LibertySettings.SERVER_NAME).resolve("workarea"));
+      BinaryCache.deleteTree(settings.serverOutput().resolve("workarea"));
     }
     Files.deleteIfExists(buildMarker);
   }
@@ -374,10 +363,7 @@ public final class LibertyServer implements AutoCloseable {
   /** A checksum of the application's files and their places: another one means another build. */
   private String computeBuildChecksum() throws IOException {
     CRC32 checksum = new CRC32();
-    Path application =
-        settings
-            .userDirectory()
-            .resolve(Path.of("servers", LibertySettings.SERVER_NAME, "apps", "failover.war"));
+    Path application = settings.serverDirectory().resolve("apps/failover.war");
     try (InputStream war = new CheckedInputStream(Files.newInputStream(application), checksum)) {
       war.transferTo(OutputStream.nullOutputStream());
     }
@@ -403,11 +389,9 @@ public final class LibertyServer implements AutoCloseable {
       command.add("-Xmx" + heap + "m");
     }
     command.addAll(settings.jvmOptions());
-    command.addAll(
-        List.of(
-            "-jar",
-            home.resolve("bin/tools/ws-server.jar").toString(),
-            LibertySettings.SERVER_NAME));
+    command.add("-jar");
+    command.add(home.resolve("bin/tools/ws-server.jar").toString());
+    command.add(LibertySettings.SERVER_NAME);
     return command;
   }
 
@@ -419,17 +403,16 @@ public final class LibertyServer implements AutoCloseable {
 
   /** The file that the application's {@code FleetSizeMarker} keeps while it watches few servers. */
   public Path smallFleet() {
-    return settings.outputDirectory().resolve(LibertySettings.SERVER_NAME).resolve("small-fleet");
+    return settings.serverOutput().resolve("small-fleet");
   }
 
   /** Before a start with a control database that is new. */
   void markFleetSmall() {
     try {
-      Files.createDirectories(settings.outputDirectory().resolve(LibertySettings.SERVER_NAME));
+      Files.createDirectories(settings.serverOutput());
       Files.writeString(smallFleet(), "");
     } catch (IOException e) {
-      throw new EmbeddedServerException(
-          Reason.NOT_STARTED, "Cannot start Liberty: " + e.getMessage(), e);
+      throw new EmbeddedServerException("Cannot start Liberty: " + e.getMessage(), e);
     }
   }
 
@@ -450,7 +433,7 @@ public final class LibertyServer implements AutoCloseable {
    * files below known locations and cannot create files, so an editable file is provided.
    */
   private void linkAdminConfiguration() throws IOException {
-    Path output = settings.outputDirectory().resolve(LibertySettings.SERVER_NAME);
+    Path output = settings.serverOutput();
     Path defaultConfig = settings.serverDirectory().resolve("liberty-config");
     Path adminCenterConfig = output.resolve("admin-center.xml");
     Path link = output.resolve("conf");
@@ -506,7 +489,6 @@ public final class LibertyServer implements AutoCloseable {
             && !WILDCARD_HOST_PATTERN.matcher(httpsHost).matches();
     if (httpPort == httpsPort && !distinctHosts) {
       throw new EmbeddedServerException(
-          Reason.NOT_STARTED,
           "FAILOVER_HTTP_PORT and FAILOVER_HTTPS_PORT are both %d: give one of them another port."
               .formatted(httpPort));
     }
@@ -520,7 +502,6 @@ public final class LibertyServer implements AutoCloseable {
     }
     if (bindError.equals(PERMISSION_DENIED)) {
       throw new EmbeddedServerException(
-          Reason.NOT_STARTED,
           "%s is %d, which only root may open. Choose port 1024 or higher, or set AmbientCapabilities=CAP_NET_BIND_SERVICE for the service (docs/getting-started/installation.md)."
               .formatted(variable, port));
     }
@@ -556,16 +537,13 @@ public final class LibertyServer implements AutoCloseable {
     if (tail.contains("No space left on device")) {
       return diskFull(summary);
     }
-    return new EmbeddedServerException(
-        Reason.NOT_STARTED, summary + ". The end of " + log() + ":\n" + tail);
+    return new EmbeddedServerException(summary + ". The end of " + log() + ":\n" + tail);
   }
 
   private EmbeddedServerException diskFull(String summary) {
     return new EmbeddedServerException(
         Reason.DISK_FULL,
-        summary
-            + ": the disk that holds "
-            + settings.outputDirectory()
-            + " is full. Free about 1 GB and try again.");
+        "%s: the disk that holds %s is full. Free about 1 GB and try again."
+            .formatted(summary, settings.outputDirectory()));
   }
 }

@@ -57,6 +57,11 @@ public record LibertySettings(
     return userDirectory.resolve("servers").resolve(SERVER_NAME);
   }
 
+  /** Logs and work area. */
+  Path serverOutput() {
+    return outputDirectory.resolve(SERVER_NAME);
+  }
+
   /** A copy with this environment. */
   public LibertySettings with(Map<String, String> values) {
     return new LibertySettings(

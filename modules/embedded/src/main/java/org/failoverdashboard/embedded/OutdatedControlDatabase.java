@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 
 /**
  * Manages an embedded control database from an older PostgreSQL major version during its upgrade.
@@ -168,7 +167,6 @@ public final class OutdatedControlDatabase {
     Path copyDirectory = copyPath(dataDirectory);
     if (Files.exists(copyDirectory)) {
       throw new EmbeddedServerException(
-          Reason.NOT_STARTED,
           "%s remains from an earlier upgrade and will not be overwritten. Move it, or delete it if it is no longer needed."
               .formatted(copyDirectory));
     }

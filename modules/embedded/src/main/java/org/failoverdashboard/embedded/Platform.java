@@ -7,7 +7,6 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 
 /** Detects the operating system, architecture, host name and current user. */
 public final class Platform {
@@ -49,7 +48,6 @@ public final class Platform {
       String owner = Files.getOwner(directory).getName();
       if (!owner.matches("\\d+|nobody")) {
         throw new EmbeddedServerException(
-            Reason.NOT_STARTED,
             "%s belongs to the user %s, who could not read files created by root. Nothing was changed. Run: sudo -u %s ./failover ..."
                 .formatted(directory, owner, owner));
       }
@@ -78,9 +76,7 @@ public final class Platform {
       return InetAddress.getLocalHost().getHostName();
     } catch (UnknownHostException e) {
       throw new EmbeddedServerException(
-          Reason.NOT_STARTED,
-          "Cannot determine the host name. Set FAILOVER_OBSERVER to a name for this" + " instance.",
-          e);
+          "Cannot determine the host name. Set FAILOVER_OBSERVER to a name for this instance.", e);
     }
   }
 

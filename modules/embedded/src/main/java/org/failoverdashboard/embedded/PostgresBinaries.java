@@ -24,7 +24,7 @@ record PostgresBinaries(Path home) {
   static PostgresBinaries of(PostgresSettings settings) {
     Path installDirectory = settings.installed();
     return installDirectory == null
-        ? fromCache(settings.cache())
+        ? fromCache(BinaryCache.of(settings.user()))
         : new PostgresBinaries(installDirectory);
   }
 

@@ -4,12 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,10 +29,6 @@ final class PostgresDirectory {
 
   private static final List<String> ROLE_PARAMETERS =
       List.of("primary_conninfo", "primary_slot_name", "default_transaction_read_only");
-
-  /** The server refuses a key that others may read. */
-  private static final Set<PosixFilePermission> OWNER_ONLY =
-      PosixFilePermissions.fromString("rw-------");
 
   private final PostgresSettings settings;
   private final Path path;
@@ -97,9 +90,8 @@ final class PostgresDirectory {
   /** Writes a certificate and its key to PostgreSQL's default locations. */
   void installCertificate(ServerCertificate certificate) throws IOException {
     write("server.crt", Files.readString(certificate.certificates()));
-    Path key = path.resolve("server.key");
-    Files.deleteIfExists(key);
-    Files.createFile(key, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+    // The server refuses a key that others may read.
+    FileOperations.recreatePrivate(path.resolve("server.key"));
     write("server.key", Files.readString(certificate.key()));
   }
 

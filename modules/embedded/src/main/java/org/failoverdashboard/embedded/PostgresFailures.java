@@ -17,49 +17,33 @@ final class PostgresFailures {
 
   private PostgresFailures() {}
 
-  static EmbeddedServerException portTaken(PostgresSettings settings) {
-    return new EmbeddedServerException(
-        Reason.PORT_TAKEN,
-        "Port "
-            + settings.port()
-            + " is in use by another process, but PostgreSQL "
-            + settings.name()
-            + " needs it. Stop that process or choose another port.");
-  }
-
   static EmbeddedServerException translate(
       String summary, PostgresSettings settings, IOException e) {
     String message = String.valueOf(e.getMessage());
     if (message.contains("Address already in use")) {
-      return portTaken(settings);
+      return EmbeddedServerException.portTaken("PostgreSQL " + settings.name(), settings.port());
     }
     // PostgreSQL hints at it in as many words (sysv_shmem.c, sysv_sema.c).
     if (message.contains("shmget(") || message.contains("semget(")) {
       return new EmbeddedServerException(
-          Reason.NOT_STARTED,
-          summary
-              + ": this machine has run out of shared memory or semaphores. Killed"
-              + " servers do not release them. List them with ipcs and remove them with"
-              + " ipcrm.",
+          "%s: this machine has run out of shared memory or semaphores. Killed servers do not release them. List them with ipcs and remove them with ipcrm."
+              .formatted(summary),
           e);
     }
     if (message.contains("No space left on device")) {
       return new EmbeddedServerException(
           Reason.DISK_FULL,
-          summary
-              + ": the disk that holds "
-              + settings.dataDirectory()
-              + " is full. Free some space.",
+          "%s: the disk that holds %s is full. Free some space."
+              .formatted(summary, settings.dataDirectory()),
           e);
     }
     Matcher version = VERSION_MISMATCH_PATTERN.matcher(message);
     if (version.find()) {
       return new EmbeddedServerException(
-          Reason.NOT_STARTED,
           "The data in %s was written by PostgreSQL %s. This release includes PostgreSQL %s, which cannot read it. Nothing was changed. Create a backup with the release that wrote the data (./failover backup FILE). Then use this release to restore it into a new directory with the same secrets.properties (./failover restore FILE --data DIR)."
               .formatted(settings.dataDirectory(), version.group(1), version.group(2)),
           e);
     }
-    return new EmbeddedServerException(Reason.NOT_STARTED, summary + ": " + message, e);
+    return new EmbeddedServerException(summary + ": " + message, e);
   }
 }

@@ -94,7 +94,7 @@ public final class PostgresServer implements AutoCloseable {
     try {
       refuseSecondStart();
       if (!PortAllocator.isFree(port())) {
-        throw PostgresFailures.portTaken(settings);
+        throw EmbeddedServerException.portTaken("PostgreSQL " + settings.name(), port());
       }
       directory.takeOwnership();
       directory.writeConfiguration();
@@ -144,11 +144,8 @@ public final class PostgresServer implements AutoCloseable {
     if (!postmaster.awaitExit(STOP_TIMEOUT)) {
       throw new EmbeddedServerException(
           Reason.NOT_STOPPED,
-          "PostgreSQL "
-              + settings.name()
-              + " did not stop within "
-              + STOP_TIMEOUT.toSeconds()
-              + " s.");
+          "PostgreSQL %s did not stop within %s s."
+              .formatted(settings.name(), STOP_TIMEOUT.toSeconds()));
     }
   }
 
@@ -165,10 +162,7 @@ public final class PostgresServer implements AutoCloseable {
 
   /** The host loses power: the postmaster and all its children end at once, without a word. */
   public void killHost() {
-    ChildProcess postmaster = process;
-    if (postmaster != null && postmaster.isAlive()) {
-      postmaster.killTree();
-    }
+    runningPostmaster().ifPresent(ChildProcess::killTree);
   }
 
   /** Suspends the server. Connections stay open but get no response. */
@@ -182,16 +176,12 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   public boolean isRunning() {
-    ChildProcess postmaster = process;
-    return postmaster != null && postmaster.isAlive();
+    return runningPostmaster().isPresent();
   }
 
   /** The postmaster's process id, while it runs. */
   public Optional<Long> pid() {
-    ChildProcess postmaster = process;
-    return postmaster != null && postmaster.isAlive()
-        ? Optional.of(postmaster.pid())
-        : Optional.empty();
+    return runningPostmaster().map(ChildProcess::pid);
   }
 
   /**
@@ -273,13 +263,9 @@ public final class PostgresServer implements AutoCloseable {
    * directory; empty when none runs.
    */
   Optional<Integer> findRunningServerPort() throws IOException {
-    boolean running =
-        directory
-            .postmasterPid()
-            .flatMap(ProcessHandle::of)
-            .filter(PostgresServer::isPostgres)
-            .isPresent();
-    return running ? directory.postmasterPort() : Optional.empty();
+    return directory.postmasterPid().filter(PostgresServer::isPostgres).isPresent()
+        ? directory.postmasterPort()
+        : Optional.empty();
   }
 
   /** After a kill the file of a dead postmaster is left, and its pid may be another's by now. */
@@ -288,28 +274,30 @@ public final class PostgresServer implements AutoCloseable {
     if (pid.isEmpty()) {
       return;
     }
-    if (pid.flatMap(ProcessHandle::of).filter(PostgresServer::isPostgres).isPresent()) {
+    if (isPostgres(pid.get())) {
       throw new EmbeddedServerException(
           Reason.ALREADY_RUNNING,
-          "PostgreSQL (process "
-              + pid.get()
-              + ") is already running in "
-              + dataDirectory()
-              + ". Stop it first, or use another directory.");
+          "PostgreSQL (process %s) is already running in %s. Stop it first, or use another directory."
+              .formatted(pid.get(), dataDirectory()));
     }
     directory.removePostmasterPid();
   }
 
-  private static boolean isPostgres(ProcessHandle process) {
-    return process.isAlive()
-        && process.info().command().map(c -> c.endsWith("postgres")).orElse(false);
+  private static boolean isPostgres(long pid) {
+    return ProcessHandle.of(pid)
+        .filter(ProcessHandle::isAlive)
+        .flatMap(process -> process.info().command())
+        .filter(command -> command.endsWith("postgres"))
+        .isPresent();
+  }
+
+  private Optional<ChildProcess> runningPostmaster() {
+    return Optional.ofNullable(process).filter(ChildProcess::isAlive);
   }
 
   private ChildProcess requireRunning() {
-    ChildProcess postmaster = process;
-    if (postmaster == null || !postmaster.isAlive()) {
-      throw new IllegalStateException("PostgreSQL " + settings.name() + " is not running");
-    }
-    return postmaster;
+    return runningPostmaster()
+        .orElseThrow(
+            () -> new IllegalStateException("PostgreSQL " + settings.name() + " is not running"));
   }
 }

@@ -20,14 +20,11 @@ import org.jspecify.annotations.Nullable;
 public record PostgresSettings(
     String name,
     Path dataDirectory,
-    Path log,
     int port,
-    String superuser,
     String password,
     int walSegmentMegabytes,
     Map<String, String> parameters,
     ProcessUser user,
-    BinaryCache cache,
     @Nullable Path installed) {
 
   /** What initdb does by default. */
@@ -35,18 +32,14 @@ public record PostgresSettings(
 
   /** Small and safe: 32 MB of shared buffers, every commit on the disk. */
   public static PostgresSettings of(String name, Path dataDirectory, int port, String password) {
-    ProcessUser user = ProcessUser.detect();
     return new PostgresSettings(
         name,
         dataDirectory,
-        dataDirectory.resolveSibling(dataDirectory.getFileName() + ".log"),
         port,
-        "postgres",
         password,
         WAL_SEGMENT_MEGABYTES,
         Map.of(),
-        user,
-        BinaryCache.of(user),
+        ProcessUser.detect(),
         null);
   }
 
@@ -54,70 +47,38 @@ public record PostgresSettings(
     parameters = Map.copyOf(parameters);
   }
 
+  public Path log() {
+    return dataDirectory.resolveSibling(dataDirectory.getFileName() + ".log");
+  }
+
+  public String superuser() {
+    return "postgres";
+  }
+
   /** A copy with more parameters; they replace those of the same name. */
   public PostgresSettings with(Map<String, String> extraParameters) {
     Map<String, String> merged = new LinkedHashMap<>(parameters);
     merged.putAll(extraParameters);
     return new PostgresSettings(
-        name,
-        dataDirectory,
-        log,
-        port,
-        superuser,
-        password,
-        walSegmentMegabytes,
-        merged,
-        user,
-        cache,
-        installed);
+        name, dataDirectory, port, password, walSegmentMegabytes, merged, user, installed);
   }
 
   /** A copy with WAL segments of that size, in MiB. */
   public PostgresSettings walSegmentsOf(int megabytes) {
     return new PostgresSettings(
-        name,
-        dataDirectory,
-        log,
-        port,
-        superuser,
-        password,
-        megabytes,
-        parameters,
-        user,
-        cache,
-        installed);
+        name, dataDirectory, port, password, megabytes, parameters, user, installed);
   }
 
   /** A copy for a server that another user runs. */
   public PostgresSettings as(ProcessUser other) {
     return new PostgresSettings(
-        name,
-        dataDirectory,
-        log,
-        port,
-        superuser,
-        password,
-        walSegmentMegabytes,
-        parameters,
-        other,
-        BinaryCache.of(other),
-        installed);
+        name, dataDirectory, port, password, walSegmentMegabytes, parameters, other, installed);
   }
 
   /** A copy for the programs below that directory, as {@code /usr/lib/postgresql/15}. */
   public PostgresSettings installedIn(Path home) {
     return new PostgresSettings(
-        name,
-        dataDirectory,
-        log,
-        port,
-        superuser,
-        password,
-        walSegmentMegabytes,
-        parameters,
-        user,
-        cache,
-        home);
+        name, dataDirectory, port, password, walSegmentMegabytes, parameters, user, home);
   }
 
   @Override

@@ -19,10 +19,12 @@ public sealed interface ProcessUser {
   List<String> prefix();
 
   /** Gives everything under the path to the user of the server. */
-  void chown(Path path);
+  default void chown(Path path) {}
 
   /** Whether the server can read only what everybody can. */
-  boolean isDifferentUser();
+  default boolean isDifferentUser() {
+    return false;
+  }
 
   /** Whether the server can reach something in this directory, which may still be missing. */
   default boolean canEnter(Path directory) {
@@ -51,14 +53,6 @@ public sealed interface ProcessUser {
     public List<String> prefix() {
       return List.of();
     }
-
-    @Override
-    public void chown(Path path) {}
-
-    @Override
-    public boolean isDifferentUser() {
-      return false;
-    }
   }
 
   /** Runs in a user namespace without ID mapping. Files remain owned by root. */
@@ -66,14 +60,6 @@ public sealed interface ProcessUser {
     @Override
     public List<String> prefix() {
       return List.of("unshare", "-U");
-    }
-
-    @Override
-    public void chown(Path path) {}
-
-    @Override
-    public boolean isDifferentUser() {
-      return false;
     }
   }
 

@@ -48,20 +48,14 @@ public final class RedisServer implements AutoCloseable {
    */
   public void start() {
     if (!PortAllocator.isFree(port())) {
-      throw new EmbeddedServerException(
-          Reason.PORT_TAKEN,
-          "Port "
-              + port()
-              + " is in use by another process, but Redis needs it. Stop that process or"
-              + " choose another port.");
+      throw EmbeddedServerException.portTaken("Redis", port());
     }
     try {
       ChildProcess child = launch();
       process = child;
       awaitReady(child);
     } catch (IOException e) {
-      throw new EmbeddedServerException(
-          Reason.NOT_STARTED, "Cannot start Redis: " + e.getMessage(), e);
+      throw new EmbeddedServerException("Cannot start Redis: " + e.getMessage(), e);
     }
   }
 
@@ -106,10 +100,7 @@ public final class RedisServer implements AutoCloseable {
     ProcessUser user = new ProcessUser.CurrentOsUser();
     Path directory = Files.createDirectories(settings.directory()).toAbsolutePath();
     Path configuration = directory.resolve("redis.conf");
-    Files.deleteIfExists(configuration);
-    Files.createFile(
-        configuration,
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    FileOperations.recreatePrivate(configuration);
     Files.writeString(configuration, configuration(directory));
     List<String> command =
         new ArrayList<>(

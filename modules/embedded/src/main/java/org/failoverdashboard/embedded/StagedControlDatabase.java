@@ -9,7 +9,6 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.jspecify.annotations.Nullable;
 
@@ -52,13 +51,8 @@ public final class StagedControlDatabase implements AutoCloseable {
     finishRename(dataDirectory);
     if (Files.exists(dataDirectory)) {
       throw new EmbeddedServerException(
-          Reason.NOT_STARTED,
-          "A control database already exists in "
-              + settings.directory()
-              + " and will not be overwritten. Specify another directory with --data, or"
-              + " move "
-              + dataDirectory
-              + " elsewhere.");
+          "A control database already exists in %s and will not be overwritten. Specify another directory with --data, or move %s elsewhere."
+              .formatted(settings.directory(), dataDirectory));
     }
     return begin(settings, time);
   }
@@ -69,12 +63,9 @@ public final class StagedControlDatabase implements AutoCloseable {
     InstallationSecrets secrets = InstallationSecrets.in(settings.directory());
     PostgresServer server =
         DashboardServer.database(secrets, dataDirectory.resolveSibling("control.new"), time);
-    remove(server.dataDirectory());
-    server.start();
-    new ControlDatabaseRoles(server, secrets).prepare();
+    FileOperations.remove(server.dataDirectory());
     DataSource owner =
-        ControlDatabaseHandle.embeddedDataSource(
-            server.port(), ControlDatabaseRoles.OWNER_ROLE, secrets);
+        ControlDatabaseHandle.start(server, ControlDatabaseRoles.OWNER_ROLE, secrets).dataSource();
     return new StagedControlDatabase(
         owner, ControlDatabaseRoles.RUNTIME_ROLE, server, dataDirectory);
   }
@@ -107,7 +98,7 @@ public final class StagedControlDatabase implements AutoCloseable {
     }
     startedServer.stop(StopMode.FAST);
     if (!complete) {
-      remove(startedServer.dataDirectory());
+      FileOperations.remove(startedServer.dataDirectory());
       return;
     }
     startedServer.sync();
@@ -124,14 +115,6 @@ public final class StagedControlDatabase implements AutoCloseable {
       OutdatedControlDatabase.finishRename(dataDirectory);
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot access " + dataDirectory, e);
-    }
-  }
-
-  private static void remove(Path directory) {
-    try {
-      BinaryCache.deleteTree(directory);
-    } catch (IOException e) {
-      throw new UncheckedIOException("Cannot remove " + directory, e);
     }
   }
 }

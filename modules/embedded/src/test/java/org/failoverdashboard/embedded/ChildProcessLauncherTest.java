@@ -40,7 +40,7 @@ final class ChildProcessLauncherTest {
         TimeUnit.MILLISECONDS.sleep(10);
       }
       ChildProcessLauncher.killAllOnShutdown();
-      ChildProcess.onShutdown(
+      ChildProcessLauncher.onShutdown(
           "stop",
           () -> {
             child.signal(Signal.TERM);

@@ -5,7 +5,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.util.stream.Stream;
 import org.failoverdashboard.client.Cli;
-import org.jspecify.annotations.Nullable;
 
 /** Formats an exception as a command-line error message, with a remedy if one is known. */
 final class CliErrorFormatter {
@@ -48,10 +47,7 @@ final class CliErrorFormatter {
   }
 
   private static boolean mentions(Throwable failure, String text) {
-    return causes(failure).anyMatch(cause -> String.valueOf(cause.getMessage()).contains(text));
-  }
-
-  private static Stream<Throwable> causes(@Nullable Throwable failure) {
-    return Stream.iterate(failure, cause -> cause != null, Throwable::getCause);
+    return Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
+        .anyMatch(cause -> String.valueOf(cause.getMessage()).contains(text));
   }
 }

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.ControlDatabaseHandle;
 import org.failoverdashboard.embedded.LibertyServer;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +75,11 @@ public record CommandContext(
       pause(pollInterval);
     }
     return true;
+  }
+
+  /** Connects to the control database of a data directory. */
+  public ControlDatabaseHandle openControlDatabase(Path data) {
+    return ControlDatabaseHandle.open(StartCommand.settings(data, this), time);
   }
 
   int httpPort() {

@@ -59,23 +59,16 @@ final class RotateKeyCommand implements LauncherCommand {
     commandContext
         .console()
         .print(
-            "After every instance has run with the new key for 12 hours (the session"
-                + " lifetime), restart them without "
-                + PREVIOUS_KEY_VARIABLE
-                + ". Keep the old key for as long as you keep earlier backups, which need it.");
+            "After every instance has run with the new key for 12 hours (the session lifetime), restart them without %s. Keep the old key for as long as you keep earlier backups, which need it."
+                .formatted(PREVIOUS_KEY_VARIABLE));
   }
 
   private void rotateInDataDirectory(CommandContext commandContext) {
     Path data = dataOption.resolve(commandContext);
     if (!InstallationSecrets.existIn(data)) {
       throw new LauncherException(
-          "There is no secrets.properties in "
-              + data
-              + ". Specify the data directory with --data, or set "
-              + KEY_VARIABLE
-              + " and "
-              + PREVIOUS_KEY_VARIABLE
-              + ".");
+          "There is no secrets.properties in %s. Specify the data directory with --data, or set %s and %s."
+              .formatted(data, KEY_VARIABLE, PREVIOUS_KEY_VARIABLE));
     }
     StateDirectory.lock(data, "Failover Dashboard");
     InstallationSecrets secrets = InstallationSecrets.withNewKey(data);
@@ -90,20 +83,15 @@ final class RotateKeyCommand implements LauncherCommand {
     String key = commandContext.variables().getOrDefault(name, "").strip();
     if (key.isEmpty()) {
       throw new LauncherException(
-          "Set the new key in "
-              + KEY_VARIABLE
-              + " and the old key in "
-              + PREVIOUS_KEY_VARIABLE
-              + ", with the same values as on every instance.");
+          "Set the new key in %s and the old key in %s, with the same values as on every instance."
+              .formatted(KEY_VARIABLE, PREVIOUS_KEY_VARIABLE));
     }
     return key;
   }
 
   private void reencrypt(CommandContext commandContext, String key, String previous) {
     Path data = dataOption.resolve(commandContext);
-    try (ControlDatabaseHandle control =
-        ControlDatabaseHandle.open(
-            StartCommand.settings(data, commandContext), commandContext.time())) {
+    try (ControlDatabaseHandle control = commandContext.openControlDatabase(data)) {
       boolean skipUnreadable = leaveUnreadable == OnOff.ON;
       printResult(
           SecretTools.reencrypt(control.dataSource(), key, previous, skipUnreadable),

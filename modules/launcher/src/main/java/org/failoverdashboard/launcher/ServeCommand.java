@@ -2,7 +2,6 @@ package org.failoverdashboard.launcher;
 
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.embedded.LibertySettings;
@@ -19,40 +18,33 @@ import picocli.CommandLine.Mixin;
     name = "serve",
     description = "Run with an external control database and Redis, as in a container.")
 final class ServeCommand implements LauncherCommand {
-  /** Required because the defaults of {@code start} cannot be shared between instances. */
-  private static final Map<String, String> REQUIRED_SETTINGS = new LinkedHashMap<>();
-
-  static {
-    REQUIRED_SETTINGS.put("FAILOVER_DB_HOST", "the host of the control database");
-    REQUIRED_SETTINGS.put(
-        "FAILOVER_REDIS_URL", "the Redis URL, such as redis://:password@redis:6379");
-    REQUIRED_SETTINGS.put(
-        "FAILOVER_SECRET_KEY",
-        "the key that all instances share. Generate one with: openssl rand -base64 32");
-  }
 
   @Mixin DataOption dataOption = new DataOption();
 
   @Override
   public void run(CommandContext commandContext) {
     commandContext.validateSettings();
-    Map<String, String> given = commandContext.serverVariables();
-    REQUIRED_SETTINGS.forEach((name, description) -> {
-      if (given.getOrDefault(name, "").isBlank()) {
-        throw new LauncherException("Set " + name + " to " + description + ".");
-      }
-    });
+    Map<String, String> configured = commandContext.serverVariables();
+    // The defaults of "start" cannot be shared between instances.
+    require(configured, "FAILOVER_DB_HOST", "the host of the control database");
+    require(
+        configured, "FAILOVER_REDIS_URL", "the Redis URL, such as redis://:password@redis:6379");
+    require(
+        configured,
+        "FAILOVER_SECRET_KEY",
+        "the key that all instances share. Generate one with: openssl rand -base64 32");
     Path data = dataOption.resolve(commandContext);
     StateDirectory.lock(
         data,
         "Failover Dashboard",
         () ->
-            LibertyServer.checkPorts(given, commandContext.httpPort(), commandContext.httpsPort()));
+            LibertyServer.checkPorts(
+                configured, commandContext.httpPort(), commandContext.httpsPort()));
     commandContext.warnAboutListenAddresses();
     Map<String, String> variables = new HashMap<>();
     variables.put("FAILOVER_OBSERVER", Platform.hostName());
     variables.put("FAILOVER_HISTORY_JOURNAL", data.resolve("journal").toString());
-    variables.putAll(given);
+    variables.putAll(configured);
     LibertySettings settings =
         LibertySettings.ofBuild(
                 commandContext.repository(),
@@ -61,5 +53,11 @@ final class ServeCommand implements LauncherCommand {
                 commandContext.httpsPort())
             .with(variables);
     new LibertyServer(settings, commandContext.time()).replaceThisProcess();
+  }
+
+  private static void require(Map<String, String> settings, String name, String description) {
+    if (settings.getOrDefault(name, "").isBlank()) {
+      throw new LauncherException("Set " + name + " to " + description + ".");
+    }
   }
 }

@@ -2,7 +2,7 @@ package org.failoverdashboard.launcher;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.failoverdashboard.embedded.ChildProcess;
+import org.failoverdashboard.embedded.ChildProcessLauncher;
 
 /** Runs cleanup once when the JVM receives Ctrl-C or a termination signal. */
 public final class ShutdownHook {
@@ -12,7 +12,7 @@ public final class ShutdownHook {
 
   /** Registers a cleanup task. */
   public static void register(String name, Runnable cleanup) {
-    ChildProcess.onShutdown(
+    ChildProcessLauncher.onShutdown(
         name,
         () -> {
           SHUTDOWN_STARTED.set(true);

@@ -79,10 +79,8 @@ public final class StateDirectory {
       FileLock fileLock = new RandomAccessFile(lock.toFile(), "rw").getChannel().tryLock();
       if (fileLock == null) {
         throw new LauncherException(
-            processName
-                + " is already running with "
-                + directory
-                + ". Stop it first (Ctrl-C in its terminal).");
+            "%s is already running with %s. Stop it first (Ctrl-C in its terminal)."
+                .formatted(processName, directory));
       }
       HELD_LOCKS.add(fileLock);
     } catch (IOException e) {

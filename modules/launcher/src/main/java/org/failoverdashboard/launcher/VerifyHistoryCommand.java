@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
+import javax.sql.DataSource;
 import org.failoverdashboard.embedded.ControlDatabaseHandle;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.HashChainCheckpoint;
@@ -38,10 +39,11 @@ final class VerifyHistoryCommand implements LauncherCommand {
   public void run(CommandContext commandContext) {
     HashChainCheckpoint expected = checkpoint == null ? null : parseCheckpoint(checkpoint);
     Path data = dataOption.resolve(commandContext);
-    try (ControlDatabaseHandle control =
-        ControlDatabaseHandle.open(
-            StartCommand.settings(data, commandContext), commandContext.time())) {
-      verify(control, expected, commandContext);
+    try (ControlDatabaseHandle control = commandContext.openControlDatabase(data)) {
+      verify(control.dataSource(), expected, commandContext);
+    } catch (SQLException e) {
+      throw new LauncherException(
+          "The history cannot be read from the control database: " + e.getMessage(), e);
     }
   }
 
@@ -55,11 +57,10 @@ final class VerifyHistoryCommand implements LauncherCommand {
   }
 
   private static void verify(
-      ControlDatabaseHandle control,
-      @Nullable HashChainCheckpoint expected,
-      CommandContext commandContext) {
+      DataSource database, @Nullable HashChainCheckpoint expected, CommandContext commandContext)
+      throws SQLException {
     CliConsole console = commandContext.console();
-    HashChainReport now = verifyChains(control, null);
+    HashChainReport now = StandaloneHistory.verify(database, null);
     console.print(
         "%,d events in %,d streams, up to position %d"
             .formatted(now.events(), now.streams(), now.ends().position()));
@@ -73,15 +74,15 @@ final class VerifyHistoryCommand implements LauncherCommand {
       throw new LauncherException(describeBrokenChain(now, first));
     }
     if (expected != null) {
-      compareCheckpoint(expected, verifyChains(control, expected.position()));
+      compareCheckpoint(expected, StandaloneHistory.verify(database, expected.position()));
       console.print("The history up to position " + expected.position() + " matches --ends.");
     }
-    if (Flyway.configure().dataSource(control.dataSource()).load().info().pending().length > 0) {
+    if (Flyway.configure().dataSource(database).load().info().pending().length > 0) {
       console.print(
           "The inventory was not compared with its events because the schema is from an"
               + " earlier release. Start this release, then run the command again.");
     } else {
-      Difference difference = verifyInventory(control, commandContext).first();
+      Difference difference = verifyInventory(database, commandContext).first();
       if (difference != null) {
         throw new LauncherException(describeDifference(difference));
       }
@@ -143,32 +144,14 @@ final class VerifyHistoryCommand implements LauncherCommand {
     }
   }
 
-  private static HashChainReport verifyChains(
-      ControlDatabaseHandle control, @Nullable Long maxPosition) {
-    try {
-      return StandaloneHistory.verify(control.dataSource(), maxPosition);
-    } catch (SQLException e) {
-      throw readFailure(e);
-    }
-  }
-
   /** Retries on a difference, because a failover records its event just after its change. */
   private static InventoryVerification verifyInventory(
-      ControlDatabaseHandle control, CommandContext commandContext) {
-    try {
-      InventoryVerification verification = StandaloneHistory.verifyInventory(control.dataSource());
-      for (int retry = 0; retry < MAX_RETRIES && !verification.consistent(); retry++) {
-        commandContext.pause(RETRY_DELAY);
-        verification = StandaloneHistory.verifyInventory(control.dataSource());
-      }
-      return verification;
-    } catch (SQLException e) {
-      throw readFailure(e);
+      DataSource database, CommandContext commandContext) throws SQLException {
+    InventoryVerification verification = StandaloneHistory.verifyInventory(database);
+    for (int retry = 0; retry < MAX_RETRIES && !verification.consistent(); retry++) {
+      commandContext.pause(RETRY_DELAY);
+      verification = StandaloneHistory.verifyInventory(database);
     }
-  }
-
-  private static LauncherException readFailure(SQLException e) {
-    return new LauncherException(
-        "The history cannot be read from the control database: " + e.getMessage(), e);
+    return verification;
   }
 }

@@ -63,13 +63,13 @@ public final class AddCommand implements LauncherCommand {
       names = "--user",
       paramLabel = "USER",
       description = "The database user. Default: failover.")
-  @Nullable String user;
+  String user = "failover";
 
   @Option(
       names = "--database",
       paramLabel = "NAME",
       description = "The database. Default: postgres.")
-  @Nullable String database;
+  String database = "postgres";
 
   @Option(
       names = "--password-file",

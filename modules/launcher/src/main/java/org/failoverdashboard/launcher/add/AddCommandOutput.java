@@ -4,8 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.StringJoiner;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -21,33 +20,29 @@ final class AddCommandOutput {
 
   static String describeDiscovery(JsonNode response) {
     JsonNode cluster = response.path("cluster");
-    Stream<String> servers =
-        cluster
-            .path("nodes")
-            .valueStream()
-            .map(node ->
-                "  %-24s %-8s %s:%d  %s"
-                    .formatted(
-                        node.path("name").asText(),
-                        node.path("role").asText(),
-                        node.path("host").asText(),
-                        node.path("port").asInt(),
-                        node.path("region").asText("")));
-    Stream<String> notes = response.path("notes").valueStream().map(note -> "- " + note.asText());
-    return Stream.concat(
-            Stream.of("Found the cluster " + cluster.path("name").asText() + ":"),
-            Stream.concat(servers, notes))
-        .collect(Collectors.joining("\n"));
+    StringJoiner lines = new StringJoiner("\n");
+    lines.add("Found the cluster " + cluster.path("name").asText() + ":");
+    for (JsonNode node : cluster.path("nodes")) {
+      lines.add(
+          "  %-24s %-8s %s  %s"
+              .formatted(
+                  node.path("name").asText(),
+                  node.path("role").asText(),
+                  address(node),
+                  node.path("region").asText("")));
+    }
+    response.path("notes").forEach(note -> lines.add("- " + note.asText()));
+    return lines.toString();
+  }
+
+  private static String address(JsonNode node) {
+    return "%s:%d".formatted(node.path("host").asText(), node.path("port").asInt());
   }
 
   static String restoredSettings(JsonNode response) {
-    String changes =
-        response
-            .path("changes")
-            .valueStream()
-            .map(change -> "- " + change.asText())
-            .collect(Collectors.joining("\n"));
-    return changes.isEmpty() ? "There were no settings to restore." : changes;
+    StringJoiner lines = new StringJoiner("\n").setEmptyValue("There were no settings to restore.");
+    response.path("changes").forEach(change -> lines.add("- " + change.asText()));
+    return lines.toString();
   }
 
   static String setupInstructions(JsonNode setup) {
@@ -84,38 +79,27 @@ final class AddCommandOutput {
           + " is monitored, but its readiness has not been checked yet. Run this again in"
           + " a minute.";
     }
-    Stream<String> findings =
-        Stream.concat(
-            readiness.path("findings").valueStream().map(AddCommandOutput::formatFinding),
-            readiness
-                .path("unverified")
-                .valueStream()
-                .map(check ->
-                    "* not verified: "
-                        + check.path("consequence").asText()
-                        + "\n  "
-                        + check.path("remedy").asText()));
-    return Stream.concat(
-            findings, Stream.of(conclusion(cluster, readiness, explanation, serverArgument)))
-        .collect(Collectors.joining("\n\n"));
+    StringJoiner paragraphs = new StringJoiner("\n\n");
+    readiness.path("findings").forEach(finding -> paragraphs.add(formatFinding(finding)));
+    for (JsonNode check : readiness.path("unverified")) {
+      paragraphs.add(
+          "* not verified: %s\n  %s"
+              .formatted(check.path("consequence").asText(), check.path("remedy").asText()));
+    }
+    return paragraphs.add(conclusion(cluster, readiness, explanation, serverArgument)).toString();
   }
 
   /** Returns the cluster's server lines for an HAProxy configuration. */
   static String haproxyLines(JsonNode cluster) {
     String name = cluster.path("name").asText();
-    return cluster
-        .path("nodes")
-        .valueStream()
-        .map(node ->
-            "  server %1$s %2$s:%3$d agent-send \"/lb/v1/clusters/%4$s/nodes/%1$s/primary\\n\"\n"
-                .formatted(
-                    node.path("name").asText(),
-                    node.path("host").asText(),
-                    node.path("port").asInt(),
-                    name))
-        .collect(
-            Collectors.joining(
-                "", "\nUse these HAProxy lines to route clients to the primary:\n\n", ""));
+    StringBuilder lines =
+        new StringBuilder("\nUse these HAProxy lines to route clients to the primary:\n\n");
+    for (JsonNode node : cluster.path("nodes")) {
+      lines.append(
+          "  server %1$s %2$s agent-send \"/lb/v1/clusters/%3$s/nodes/%1$s/primary\\n\"\n"
+              .formatted(node.path("name").asText(), address(node), name));
+    }
+    return lines.toString();
   }
 
   private static String conclusion(

@@ -86,7 +86,7 @@ final class ClusterAdder {
     if (loseNothing) {
       String action = policy.path("on_no_standby").textValue();
       String path = loseNothingPath(cluster) + (action == null ? "" : "?on_no_standby=" + action);
-      console.print(requireSuccess(dashboard.send("GET", path, "")).path("summary").asText());
+      console.print(get(path).path("summary").asText());
       console.stepWithResult(
           "Enabling synchronous replication",
           () -> requireSuccess(dashboard.send("POST", path, "{}")));
@@ -96,9 +96,7 @@ final class ClusterAdder {
     console.print(
         AddCommandOutput.describeReadiness(
             cluster, readiness, fetchIgnoringErrors(cluster, "explain"), serverArgument));
-    console.print(
-        AddCommandOutput.haproxyLines(
-            requireSuccess(dashboard.send("GET", CLUSTERS_PATH + "/" + cluster, ""))));
+    console.print(AddCommandOutput.haproxyLines(get(CLUSTERS_PATH + "/" + cluster)));
   }
 
   /** Ignores errors, because a newly added cluster may have no data yet. */
@@ -155,8 +153,7 @@ final class ClusterAdder {
     }
     regions.forEach((node, region) ->
         updateResource(
-            cluster + "/nodes/" + URLEncoder.encode(node, StandardCharsets.UTF_8),
-            JSON.createObjectNode().put("region", region)));
+            cluster + "/nodes/" + encode(node), JSON.createObjectNode().put("region", region)));
     if (options.loseNothing == OnOff.OFF) {
       console.print(
           AddCommandOutput.restoredSettings(
@@ -187,7 +184,7 @@ final class ClusterAdder {
         JSON.createObjectNode()
             .put("host", serverArgument.host())
             .put("port", serverArgument.port());
-    request.put("user", user()).put("password", password).put("database", database());
+    request.put("user", options.user).put("password", password).put("database", options.database);
     region().ifPresent(region -> request.put("region", region));
     request.put("name", options.name);
     request.set("regions", JSON.valueToTree(regions));
@@ -207,18 +204,13 @@ final class ClusterAdder {
     }
     JsonNode discovery = answer.body();
     console.print(AddCommandOutput.describeDiscovery(discovery));
-    discovery
-        .path("cluster")
-        .path("nodes")
-        .valueStream()
-        .map(ServerArgument::fromNode)
-        .forEach(this::rejectAlreadyMonitored);
+    for (JsonNode node : discovery.at("/cluster/nodes")) {
+      rejectAlreadyMonitored(ServerArgument.fromNode(node));
+    }
     if (!discovery.path("complete").asBoolean() && !allowIncomplete) {
       throw new LauncherException(
-          "Nothing was added because a server is missing or unreachable. Fix the"
-              + " problem and run the command again, or use --incomplete on to add only the"
-              + " servers that were found.\n\n"
-              + setupInstructions());
+          "Nothing was added because a server is missing or unreachable. Fix the problem and run the command again, or use --incomplete on to add only the servers that were found.\n\n%s"
+              .formatted(setupInstructions()));
     }
     requireSuccess(dashboard.send("POST", CLUSTERS_PATH, buildClusterJson(discovery, password)));
     return discovery.path("cluster").path("name").asText();
@@ -249,9 +241,7 @@ final class ClusterAdder {
     String requestedRegion = options.region;
     List<String> all =
         requestedRegion == null
-            ? requireSuccess(dashboard.send("GET", "/api/v1/regions", ""))
-                .path("items")
-                .findValuesAsText("code")
+            ? get("/api/v1/regions").path("items").findValuesAsText("code")
             : List.of(requestedRegion);
     if (all.size() != 1 && regions.isEmpty()) {
       throw new LauncherException(
@@ -261,40 +251,25 @@ final class ClusterAdder {
     return all.size() == 1 ? Optional.of(all.getFirst()) : Optional.empty();
   }
 
-  private String user() {
-    return requireNonNullElse(options.user, "failover");
-  }
-
-  private String database() {
-    return requireNonNullElse(options.database, "postgres");
-  }
-
   /** Returns the setup instructions for the database role and pg_hba.conf. */
   private String setupInstructions() {
-    Map<String, String> parameters =
-        Map.of(
-            "host", serverArgument.host(),
-            "port", Integer.toString(serverArgument.port()),
-            "user", user(),
-            "database", database());
-    StringBuilder query = new StringBuilder();
-    parameters.forEach((name, value) ->
-        query
-            .append(query.isEmpty() ? '?' : '&')
-            .append(name)
-            .append('=')
-            .append(URLEncoder.encode(value, StandardCharsets.UTF_8)));
-    return AddCommandOutput.setupInstructions(
-        requireSuccess(dashboard.send("GET", "/api/v1/admission" + query, "")));
+    String query =
+        "?host=%s&port=%s&user=%s&database=%s"
+            .formatted(
+                encode(serverArgument.host()),
+                serverArgument.port(),
+                encode(options.user),
+                encode(options.database));
+    return AddCommandOutput.setupInstructions(get("/api/v1/admission" + query));
   }
 
   /** Waits for a readiness check that started after the last change. */
   private JsonNode awaitReadiness(String cluster) {
     String path = CLUSTERS_PATH + "/" + cluster + "/readiness";
     long limit = commandContext.time().nanoTime() + READINESS_TIMEOUT.toNanos();
-    String before = lastCheckTime(path);
+    String before = requireNonNullElse(get(path).path("asked_at").textValue(), "never");
     while (true) {
-      JsonNode now = requireSuccess(dashboard.send("GET", path + "?now=true", ""));
+      JsonNode now = get(path + "?now=true");
       boolean timedOut = commandContext.time().nanoTime() > limit;
       if (timedOut
           || (!now.path("ready").isNull() && !now.path("asked_at").asText().equals(before))) {
@@ -304,9 +279,12 @@ final class ClusterAdder {
     }
   }
 
-  private String lastCheckTime(String path) {
-    return requireNonNullElse(
-        requireSuccess(dashboard.send("GET", path, "")).path("asked_at").textValue(), "never");
+  private JsonNode get(String path) {
+    return requireSuccess(dashboard.send("GET", path, ""));
+  }
+
+  private static String encode(String value) {
+    return URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
 
   private static JsonNode requireSuccess(Answer answer) {

@@ -2,16 +2,13 @@ package org.failoverdashboard.launcher.backup;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.BufferedOutputStream;
-import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.sql.Connection;
@@ -22,6 +19,7 @@ import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.failoverdashboard.common.secrets.Sha256;
+import org.failoverdashboard.embedded.FileOperations;
 import org.postgresql.PGConnection;
 
 /**
@@ -47,7 +45,7 @@ final class ArchiveWriter implements AutoCloseable {
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            FileOperations.OWNER_ONLY);
     this.zip = new ZipOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
   }
 
@@ -62,7 +60,7 @@ final class ArchiveWriter implements AutoCloseable {
         connection
             .unwrap(PGConnection.class)
             .getCopyAPI()
-            .copyOut(sql, new DigestOutputStream(new NonClosingStream(zip), digest));
+            .copyOut(sql, new DigestOutputStream(zip, digest));
     zip.closeEntry();
     return new BackupManifest.Table(
         table, columns, rows, HexFormat.of().formatHex(digest.digest()), partitions);
@@ -92,22 +90,5 @@ final class ArchiveWriter implements AutoCloseable {
 
   static String quote(String name) {
     return '"' + name.replace("\"", "\"\"") + '"';
-  }
-
-  /** Keeps the ZIP stream open when a table's stream is closed. */
-  private static final class NonClosingStream extends FilterOutputStream {
-    NonClosingStream(OutputStream out) {
-      super(out);
-    }
-
-    @Override
-    public void write(byte[] bytes, int from, int length) throws IOException {
-      out.write(bytes, from, length);
-    }
-
-    @Override
-    public void close() throws IOException {
-      out.flush();
-    }
   }
 }

@@ -8,7 +8,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
-import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
@@ -17,16 +16,7 @@ import org.failoverdashboard.common.secrets.Sha256;
 import org.failoverdashboard.launcher.LauncherException;
 
 /** Reads and verifies a backup file. */
-final class BackupArchive implements AutoCloseable {
-  private final Path file;
-  private final ZipFile zip;
-  private final BackupManifest manifest;
-
-  private BackupArchive(Path file, ZipFile zip, BackupManifest manifest) {
-    this.file = file;
-    this.zip = zip;
-    this.manifest = manifest;
-  }
+record BackupArchive(Path file, ZipFile zip, BackupManifest manifest) implements AutoCloseable {
 
   /**
    * @throws LauncherException if the file is unreadable, not a backup, or from a newer version
@@ -38,7 +28,7 @@ final class BackupArchive implements AutoCloseable {
     try {
       ZipFile zip = new ZipFile(file.toFile());
       try {
-        return new BackupArchive(file, zip, manifest(file, zip));
+        return new BackupArchive(file, zip, readManifest(file, zip));
       } catch (IOException | RuntimeException e) {
         zip.close();
         throw e;
@@ -50,7 +40,7 @@ final class BackupArchive implements AutoCloseable {
     }
   }
 
-  private static BackupManifest manifest(Path file, ZipFile zip) throws IOException {
+  private static BackupManifest readManifest(Path file, ZipFile zip) throws IOException {
     ZipEntry entry = zip.getEntry(ArchiveWriter.MANIFEST_ENTRY);
     if (entry == null) {
       throw damagedBackup(file, "it has no manifest");
@@ -67,10 +57,6 @@ final class BackupArchive implements AutoCloseable {
     }
   }
 
-  BackupManifest manifest() {
-    return manifest;
-  }
-
   /**
    * Verifies the checksum of every table.
    *
@@ -80,8 +66,7 @@ final class BackupArchive implements AutoCloseable {
     for (BackupManifest.Table table : manifest.tables()) {
       try (DigestInputStream in = new DigestInputStream(openRows(table), Sha256.digest())) {
         in.transferTo(OutputStream.nullOutputStream());
-        String actualChecksum =
-            HexFormat.of().formatHex(((MessageDigest) in.getMessageDigest()).digest());
+        String actualChecksum = HexFormat.of().formatHex(in.getMessageDigest().digest());
         if (!actualChecksum.equals(table.sha256())) {
           throw damagedBackup(
               file, "the rows of table " + table.name() + " do not match their checksum");

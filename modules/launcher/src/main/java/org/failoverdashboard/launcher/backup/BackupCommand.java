@@ -15,7 +15,6 @@ import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.DataOption;
 import org.failoverdashboard.launcher.LauncherCommand;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.launcher.StartCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,9 +48,7 @@ public final class BackupCommand implements LauncherCommand {
     }
     Path data = dataOption.resolve(commandContext);
     CliConsole console = commandContext.console();
-    try (ControlDatabaseHandle control =
-        ControlDatabaseHandle.open(
-            StartCommand.settings(data, commandContext), commandContext.time())) {
+    try (ControlDatabaseHandle control = commandContext.openControlDatabase(data)) {
       Path unverifiedFile = file.resolveSibling(file.getFileName() + ".untried");
       BackupManifest manifest =
           console.stepWithResult(
@@ -86,12 +83,8 @@ public final class BackupCommand implements LauncherCommand {
           StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
       throw new LauncherException(
-          "The backup is in "
-              + unverifiedFile
-              + " and cannot be renamed to "
-              + file
-              + ": "
-              + e.getMessage(),
+          "The backup is in %s and cannot be renamed to %s: %s"
+              .formatted(unverifiedFile, file, e.getMessage()),
           e);
     }
   }

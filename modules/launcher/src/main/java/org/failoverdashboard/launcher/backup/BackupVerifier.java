@@ -1,12 +1,11 @@
 package org.failoverdashboard.launcher.backup;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Map;
 import javax.sql.DataSource;
-import org.failoverdashboard.embedded.BinaryCache;
+import org.failoverdashboard.embedded.FileOperations;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
@@ -46,7 +45,7 @@ final class BackupVerifier {
       throw new LauncherException("The backup cannot be restored: " + e.getMessage(), e);
     } finally {
       server.stop(StopMode.IMMEDIATE);
-      remove(directory);
+      FileOperations.remove(directory);
     }
   }
 
@@ -55,13 +54,5 @@ final class BackupVerifier {
       throws SQLException {
     Flyway.configure().dataSource(restoredDatabase).load().migrate();
     return StandaloneHistory.verifyInventory(restoredDatabase);
-  }
-
-  private static void remove(Path directory) {
-    try {
-      BinaryCache.deleteTree(directory);
-    } catch (IOException e) {
-      throw new UncheckedIOException("Cannot remove " + directory, e);
-    }
   }
 }

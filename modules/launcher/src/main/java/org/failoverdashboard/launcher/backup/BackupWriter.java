@@ -14,12 +14,7 @@ import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.HashChainReport;
 
 /** Writes a consistent snapshot of a running control database to a backup file. */
-final class BackupWriter {
-  private final DataSource controlDatabase;
-
-  BackupWriter(DataSource controlDatabase) {
-    this.controlDatabase = controlDatabase;
-  }
+record BackupWriter(DataSource controlDatabase) {
 
   /**
    * @param now the timestamp for the manifest

@@ -3,8 +3,6 @@ package org.failoverdashboard.launcher.backup;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +88,6 @@ final class PauseAfterRestore implements BackupLoader.Amendment {
   public void amend(Connection connection) throws SQLException {
     // Uses the database's precision, so that the events match the rows.
     Instant at = time.now().truncatedTo(ChronoUnit.MICROS);
-    OffsetDateTime now = at.atOffset(ZoneOffset.UTC);
     String from = "restored from a backup of " + manifest.takenAt();
     String pauseReason =
         from + ": the term and primary may be out of date; check them, then resume the cluster";
@@ -100,31 +97,21 @@ final class PauseAfterRestore implements BackupLoader.Amendment {
     if (manifest.hasColumn("cluster", "paused_until")) {
       update(connection, END_TIMED_PAUSES_SQL);
     }
-    recordEvents(
-        at,
-        "cluster.paused",
-        pauseReason,
-        update(connection, PAUSE_SQL, ACTOR.kind(), ACTOR.name(), now, pauseReason));
-    recordEvents(
-        at,
-        "failover.abandoned",
-        abandonReason,
-        update(connection, END_FAILOVERS_SQL, now, abandonReason));
+    List<String> paused =
+        update(connection, PAUSE_SQL, ACTOR.kind(), ACTOR.name(), at, pauseReason);
+    recordEvents(at, "cluster.paused", pauseReason, paused);
+    List<String> failovers = update(connection, END_FAILOVERS_SQL, at, abandonReason);
+    recordEvents(at, "failover.abandoned", abandonReason, failovers);
     String endOperationsSql =
         END_OPERATIONS_SQL.formatted(
             manifest.hasColumn("operation", "successor") ? STARTED_CONDITION : "");
-    recordEvents(
-        at,
-        "order.abandoned",
-        abandonReason,
-        update(connection, endOperationsSql, now, abandonReason, manifest.takenAt()));
+    List<String> operations =
+        new ArrayList<>(
+            update(connection, endOperationsSql, at, abandonReason, manifest.takenAt()));
     if (manifest.hasColumn("appointment", "ended_at")) {
-      recordEvents(
-          at,
-          "order.abandoned",
-          abandonReason,
-          update(connection, END_APPOINTMENTS_SQL, now, abandonReason));
+      operations.addAll(update(connection, END_APPOINTMENTS_SQL, at, abandonReason));
     }
+    recordEvents(at, "order.abandoned", abandonReason, operations);
     if (manifest.hasColumn("region_move", "held")) {
       for (String moveId : update(connection, HOLD_MOVES_SQL)) {
         addEvent(

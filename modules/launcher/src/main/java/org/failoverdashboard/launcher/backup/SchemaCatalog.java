@@ -11,15 +11,9 @@ import java.util.TreeSet;
 import org.failoverdashboard.common.postgres.Sql;
 
 /** Reads the tables, columns and partitions of a control database from its system catalog. */
-final class SchemaCatalog {
+record SchemaCatalog(Connection connection) {
   /** Excluded because a restore recreates it. */
   private static final String MIGRATIONS_TABLE = "flyway_schema_history";
-
-  private final Connection connection;
-
-  SchemaCatalog(Connection connection) {
-    this.connection = connection;
-  }
 
   /** Returns the tables in foreign key order, without their partitions. */
   List<String> tables() throws SQLException {
