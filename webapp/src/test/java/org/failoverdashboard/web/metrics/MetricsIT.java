@@ -172,8 +172,9 @@ final class MetricsIT {
   void lastSuccessOfPeriodicTasksAdvances() {
     List<String> tasks =
         List.of(
-            "check-control-timeline",
+            "advance-moves",
             "check-protection",
+            "check-readiness",
             "deliver-webhook",
             "diagnose-clusters",
             "evaluate-alerts",
@@ -187,7 +188,8 @@ final class MetricsIT {
             "sample-nodes",
             "share-request-rates",
             "store-api-key-usage",
-            "update-counters");
+            "update-counters",
+            "write-heartbeat");
     system.dashboard().awaitHealthy();
     double start = System.currentTimeMillis() / 1_000.0;
 
