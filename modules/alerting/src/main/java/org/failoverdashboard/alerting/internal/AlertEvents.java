@@ -1,10 +1,14 @@
 package org.failoverdashboard.alerting.internal;
 
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.CurrentRequest;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 
@@ -12,10 +16,12 @@ import org.failoverdashboard.common.time.Time;
 final class AlertEvents {
   private static final String SYSTEM_STREAM = "system";
 
+  private final EventStore eventStore;
   private final IdGenerator idGenerator;
   private final Time time;
 
-  AlertEvents(IdGenerator idGenerator, Time time) {
+  AlertEvents(EventStore eventStore, IdGenerator idGenerator, Time time) {
+    this.eventStore = eventStore;
     this.idGenerator = idGenerator;
     this.time = time;
   }
@@ -36,9 +42,11 @@ final class AlertEvents {
             alert.severity().name()));
   }
 
-  /** Creates an event that is not about a single alert. */
-  DomainEvent create(String type, Actor actor, String reason, Map<String, Object> payload) {
-    return event(SYSTEM_STREAM, type, actor, reason, payload);
+  /** Stores an event that is not about a single alert. */
+  void append(
+      Connection connection, String type, Actor actor, String reason, Map<String, Object> payload)
+      throws SQLException {
+    eventStore.append(connection, List.of(event(SYSTEM_STREAM, type, actor, reason, payload)));
   }
 
   private DomainEvent event(

@@ -1,40 +1,32 @@
 package org.failoverdashboard.alerting.internal;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import jakarta.annotation.Resource;
-import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.Typed;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
 import javax.net.ssl.SSLContext;
 import org.failoverdashboard.alerting.api.AlertService;
-import org.failoverdashboard.alerting.api.ChannelService;
 import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.NotificationFormatter;
-import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.common.settings.Setting;
-import org.failoverdashboard.common.threads.ManagedThreads;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.history.api.incidents.IncidentNoteService;
 import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
-import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 
 /** Produces the CDI beans of the alerting module. */
 @ApplicationScoped
 class AlertingBeans {
-  @Resource(lookup = ManagedThreads.VIRTUAL)
-  private ManagedThreadFactory threads;
-
   @Produces
   @Singleton
   @Typed({StoredAlerts.class, AlertService.class})
@@ -83,52 +75,13 @@ class AlertingBeans {
 
   @Produces
   @Singleton
-  @Typed({StoredChannels.class, ChannelService.class})
-  StoredChannels channels(
-      AlertTransactions transactions,
-      ChannelRows rows,
-      NotificationSender sender,
-      EventStore eventStore,
-      Inventory inventory,
-      IdGenerator idGenerator,
-      Time time) {
-    return new StoredChannels(
-        transactions, rows, sender, eventStore, name -> inventory.cluster(name), idGenerator, time);
-  }
-
-  @Produces
-  @Singleton
-  NotificationDispatcher delivery(
-      AlertTransactions transactions,
-      ChannelRows rows,
-      NotificationSender sender,
-      LiveClusterViews live,
-      Inventory inventory,
-      EventStore eventStore,
-      @Setting.Value(Setting.INSTANCE) String instanceName,
-      IdGenerator idGenerator,
-      Time time) {
-    return new NotificationDispatcher(
-        transactions,
-        rows,
-        sender,
-        live,
-        inventory::clusters,
-        eventStore,
-        Actor.observer(instanceName),
-        threads,
-        idGenerator,
-        time);
-  }
-
-  @Produces
-  @Singleton
   ControlDatabaseOutageNotifier outageNotifier(
       StoredChannels channels,
       StoredAlerts alerts,
       InstanceRegistry instanceRegistry,
       PeerViews peerViews,
       NotificationSender sender,
+      ThreadFactory threads,
       IdGenerator idGenerator,
       Time time) {
     return new ControlDatabaseOutageNotifier(

@@ -145,7 +145,7 @@ final class ChannelRows {
       Sql.update(
           connection,
           MARK_UNREADABLE_SQL,
-          decryptionErrorMessage(e),
+          "The channel address cannot be decrypted: " + e.getMessage(),
           now.plus(ONE_MINUTE),
           channel.id());
       return Optional.empty();
@@ -179,10 +179,6 @@ final class ChannelRows {
   void clearDeliveries(Connection connection, UUID channel) throws SQLException {
     Sql.update(connection, CLEAR_DELIVERIES_SQL, channel);
     Sql.update(connection, CLOSE_DELIVERIES_SQL, channel);
-  }
-
-  private static String decryptionErrorMessage(MissingSecretException e) {
-    return "The channel address cannot be decrypted: " + e.getMessage();
   }
 
   void recordDelivery(

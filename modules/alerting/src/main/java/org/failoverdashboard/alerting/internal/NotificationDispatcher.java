@@ -2,6 +2,7 @@ package org.failoverdashboard.alerting.internal;
 
 import static java.util.stream.Collectors.toSet;
 
+import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -17,7 +18,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.Supplier;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.api.NotificationChannel;
@@ -28,14 +28,16 @@ import org.failoverdashboard.alerting.domain.NotificationPlanner;
 import org.failoverdashboard.alerting.domain.RegionAlerts;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
 import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.Backoff;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
-import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants: only one instance sends to a channel at a time, and each delivery is recorded
  * before the next begins. No control database connection is held while waiting for a receiver.
  */
+@SingletonBean
 final class NotificationDispatcher {
   private static final Logger LOG = System.getLogger(NotificationDispatcher.class.getName());
 
@@ -98,8 +101,7 @@ final class NotificationDispatcher {
   private final ChannelRows rows;
   private final NotificationSender sender;
   private final LiveClusterViews live;
-  private final Supplier<List<Cluster>> clusterSource;
-  private final EventStore eventStore;
+  private final Inventory inventory;
   private final AlertEvents events;
   private final Actor instanceActor;
   private final ThreadFactory threads;
@@ -109,17 +111,15 @@ final class NotificationDispatcher {
   /** Keyed by channel and notification. Not stored, so a new leader retries immediately. */
   private final Map<UUID, Map<UUID, Refusal>> refusals = new ConcurrentHashMap<>();
 
-  /**
-   * @param clusterSource supplies all clusters in the inventory
-   */
+  @Inject
   NotificationDispatcher(
       AlertTransactions transactions,
       ChannelRows rows,
       NotificationSender sender,
       LiveClusterViews live,
-      Supplier<List<Cluster>> clusterSource,
+      Inventory inventory,
       EventStore eventStore,
-      Actor instanceActor,
+      @Setting.Value(Setting.INSTANCE) String instanceName,
       ThreadFactory threads,
       IdGenerator idGenerator,
       Time time) {
@@ -127,10 +127,9 @@ final class NotificationDispatcher {
     this.rows = rows;
     this.sender = sender;
     this.live = live;
-    this.clusterSource = clusterSource;
-    this.eventStore = eventStore;
-    this.events = new AlertEvents(idGenerator, time);
-    this.instanceActor = instanceActor;
+    this.inventory = inventory;
+    this.events = new AlertEvents(eventStore, idGenerator, time);
+    this.instanceActor = Actor.observer(instanceName);
     this.threads = threads;
     this.time = time;
   }
@@ -226,7 +225,7 @@ final class NotificationDispatcher {
             rows.routes(connection)),
         NotificationPlanner.silences(
             rows.silences(connection, now.minus(NotificationPlanner.MAX_DELIVERY_DELAY)),
-            clusterSource.get()),
+            inventory.clusters()),
         RegionAlerts.failingRegions(live.clusters()),
         now);
   }
@@ -367,20 +366,18 @@ final class NotificationDispatcher {
         notification.alerts().stream()
             .anyMatch(alert -> alert.deliveryTo(channel.name()).isEmpty());
     if (hasNewAlerts || notification.isOver()) {
-      eventStore.append(
+      events.append(
           connection,
-          List.of(
-              events.create(
-                  "alert.told",
-                  instanceActor,
-                  "Notification sent to %s: %s".formatted(channel.name(), notification.headline()),
-                  Map.of(
-                      "channel",
-                      channel.name(),
-                      "notice",
-                      notification.id().toString(),
-                      "alerts",
-                      notification.alerts().stream().map(Alert::key).toList()))));
+          "alert.told",
+          instanceActor,
+          "Notification sent to %s: %s".formatted(channel.name(), notification.headline()),
+          Map.of(
+              "channel",
+              channel.name(),
+              "notice",
+              notification.id().toString(),
+              "alerts",
+              notification.alerts().stream().map(Alert::key).toList()));
     }
     return unchanged;
   }

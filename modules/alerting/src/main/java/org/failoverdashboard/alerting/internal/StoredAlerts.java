@@ -85,7 +85,7 @@ final class StoredAlerts implements AlertService {
     this.clusterSource = clusterSource;
     this.eventStore = eventStore;
     this.incident = incident;
-    this.events = new AlertEvents(idGenerator, time);
+    this.events = new AlertEvents(eventStore, idGenerator, time);
     this.idGenerator = idGenerator;
     this.time = time;
   }

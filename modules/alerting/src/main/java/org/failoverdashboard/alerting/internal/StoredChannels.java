@@ -1,5 +1,6 @@
 package org.failoverdashboard.alerting.internal;
 
+import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.AlertRoute;
@@ -37,6 +37,7 @@ import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notification;
 import org.failoverdashboard.alerting.domain.NotificationPlanner;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.EventStore;
@@ -47,6 +48,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +56,7 @@ import org.jspecify.annotations.Nullable;
  * Stores channels, routes and silences in the control database. Each change and its event share one
  * transaction.
  */
+@SingletonBean
 final class StoredChannels implements ChannelService {
   private static final Duration MAX_SILENCE_DURATION = Duration.ofDays(90);
 
@@ -64,26 +67,25 @@ final class StoredChannels implements ChannelService {
   private final AlertTransactions transactions;
   private final ChannelRows rows;
   private final NotificationSender sender;
-  private final EventStore eventStore;
-  private final Function<String, Optional<Cluster>> clusters;
+  private final Inventory inventory;
   private final AlertEvents events;
   private final IdGenerator idGenerator;
   private final Time time;
 
+  @Inject
   StoredChannels(
       AlertTransactions transactions,
       ChannelRows rows,
       NotificationSender sender,
       EventStore eventStore,
-      Function<String, Optional<Cluster>> clusters,
+      Inventory inventory,
       IdGenerator idGenerator,
       Time time) {
     this.transactions = transactions;
     this.rows = rows;
     this.sender = sender;
-    this.eventStore = eventStore;
-    this.clusters = clusters;
-    this.events = new AlertEvents(idGenerator, time);
+    this.inventory = inventory;
+    this.events = new AlertEvents(eventStore, idGenerator, time);
     this.idGenerator = idGenerator;
     this.time = time;
   }
@@ -143,14 +145,12 @@ final class StoredChannels implements ChannelService {
       rows.clearDeliveries(connection, id);
     }
     NotificationChannel savedChannel = rows.find(connection, name).orElseThrow();
-    eventStore.append(
+    events.append(
         connection,
-        List.of(
-            events.create(
-                "alert.channel_saved",
-                actor,
-                "Saved notification channel " + name,
-                Map.of("channel", name, "type", target.type().name(), "shown", displayAddress))));
+        "alert.channel_saved",
+        actor,
+        "Saved notification channel " + name,
+        Map.of("channel", name, "type", target.type().name(), "shown", displayAddress));
     return savedChannel;
   }
 
@@ -170,14 +170,12 @@ final class StoredChannels implements ChannelService {
     if (Sql.update(connection, "delete from alert_channel where name = ?", name) == 0) {
       throw channelNotFound(name);
     }
-    eventStore.append(
+    events.append(
         connection,
-        List.of(
-            events.create(
-                "alert.channel_deleted",
-                actor,
-                "Notification channel " + name + " was deleted",
-                Map.of("channel", name))));
+        "alert.channel_deleted",
+        actor,
+        "Notification channel " + name + " was deleted",
+        Map.of("channel", name));
     return name;
   }
 
@@ -258,14 +256,12 @@ final class StoredChannels implements ChannelService {
   List<AlertRoute> saveRoutes(Connection connection, List<AlertRoute> validatedRoutes, Actor actor)
       throws SQLException {
     rows.replaceRoutes(connection, validatedRoutes);
-    eventStore.append(
+    events.append(
         connection,
-        List.of(
-            events.create(
-                "alert.routes_changed",
-                actor,
-                "Alert routes updated (%d in total)".formatted(validatedRoutes.size()),
-                Map.of("routes", validatedRoutes.size()))));
+        "alert.routes_changed",
+        actor,
+        "Alert routes updated (%d in total)".formatted(validatedRoutes.size()),
+        Map.of("routes", validatedRoutes.size()));
     return validatedRoutes;
   }
 
@@ -350,8 +346,8 @@ final class StoredChannels implements ChannelService {
   }
 
   private Cluster requireCluster(String cluster) {
-    return clusters
-        .apply(cluster)
+    return inventory
+        .cluster(cluster)
         .orElseThrow(() -> new InvalidInputException("cluster", "is not a monitored cluster"));
   }
 
@@ -384,15 +380,12 @@ final class StoredChannels implements ChannelService {
             reason);
     return transactions.run(connection -> {
       rows.saveSilence(connection, silence);
-      eventStore.append(
+      events.append(
           connection,
-          List.of(
-              events.create(
-                  "alert.silenced",
-                  actor,
-                  reason,
-                  Map.of(
-                      "silence", silence.id().toString(), "until", silence.endsAt().toString()))));
+          "alert.silenced",
+          actor,
+          reason,
+          Map.of("silence", silence.id().toString(), "until", silence.endsAt().toString()));
       return silence;
     });
   }
@@ -411,14 +404,12 @@ final class StoredChannels implements ChannelService {
       if (updatedRows == 0) {
         throw new NotInInventoryException("Silence " + id + " does not exist or has expired.");
       }
-      eventStore.append(
+      events.append(
           connection,
-          List.of(
-              events.create(
-                  "alert.silence_ended",
-                  actor,
-                  "The silence was ended and notifications resume",
-                  Map.of("silence", id.toString()))));
+          "alert.silence_ended",
+          actor,
+          "The silence was ended and notifications resume",
+          Map.of("silence", id.toString()));
       return id;
     });
   }

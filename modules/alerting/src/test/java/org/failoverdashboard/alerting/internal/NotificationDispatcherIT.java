@@ -49,6 +49,7 @@ import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.fixtures.ControlPostgres;
 import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.ReadyDatabase;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
@@ -153,13 +154,7 @@ class NotificationDispatcherIT {
             time);
     channels =
         new StoredChannels(
-            transactions,
-            rows,
-            sender,
-            eventStore,
-            name -> Optional.of(name).filter(ORDERS.name()::equals).map(_ -> ORDERS),
-            idGenerator,
-            time);
+            transactions, rows, sender, eventStore, new FixedInventory(ORDERS), idGenerator, time);
     dispatchers =
         List.of(
             createDispatcher("one", transactions, rows, sender),
@@ -173,12 +168,15 @@ class NotificationDispatcherIT {
         rows,
         sender,
         NO_CLUSTERS,
-        () -> {
-          beforeClaim.getAndSet(() -> {}).run();
-          return maintenanceClusters;
+        new FixedInventory() {
+          @Override
+          public List<Cluster> clusters() {
+            beforeClaim.getAndSet(() -> {}).run();
+            return maintenanceClusters;
+          }
         },
         eventStore,
-        Actor.observer(name),
+        name,
         task -> {
           Thread thread = Thread.ofVirtual().unstarted(task);
           senderThreads.add(thread);

@@ -7,8 +7,8 @@ import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.api.events.EventDurability;
-import org.failoverdashboard.history.internal.events.DiskEventJournal;
 import org.failoverdashboard.history.internal.events.EventAppender;
+import org.failoverdashboard.history.internal.events.EventJournal;
 import org.failoverdashboard.history.internal.events.EventQueue;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.EventRecorder;
@@ -46,7 +46,7 @@ public final class StandaloneRecorder implements AutoCloseable {
             new EventAppender(dataSource),
             new EventStorePoller(reader, recent),
             new Migrated(),
-            DiskEventJournal.in(journal, MAX_JOURNAL_BYTES),
+            EventJournal.in(journal, MAX_JOURNAL_BYTES),
             time);
     return new StandaloneRecorder(new EventRecorder(recent, queue), writer);
   }

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
-import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.CurrentRequest;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.settings.Setting;
@@ -22,9 +21,6 @@ import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.audit.AuditLog;
 import org.failoverdashboard.history.api.charts.ChartService;
-import org.failoverdashboard.history.api.charts.SampleBacklog;
-import org.failoverdashboard.history.api.events.EventBacklog;
-import org.failoverdashboard.history.api.events.EventDurability;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.HistoryReadSource;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -32,34 +28,20 @@ import org.failoverdashboard.history.api.incidents.IncidentChanged;
 import org.failoverdashboard.history.api.incidents.IncidentNoteService;
 import org.failoverdashboard.history.api.incidents.IncidentReportService;
 import org.failoverdashboard.history.api.incidents.IncidentService;
-import org.failoverdashboard.history.api.playback.DecisionReplayService;
-import org.failoverdashboard.history.api.playback.PointInTimeService;
 import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
 import org.failoverdashboard.history.internal.audit.JdbcAuditLog;
 import org.failoverdashboard.history.internal.charts.ChartReader;
 import org.failoverdashboard.history.internal.charts.ReplicaRoutingDataSource;
-import org.failoverdashboard.history.internal.events.DiskEventJournal;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.events.EventJournal;
-import org.failoverdashboard.history.internal.events.EventQueue;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.EventRecorder;
-import org.failoverdashboard.history.internal.events.EventStorePoller;
-import org.failoverdashboard.history.internal.events.EventWriter;
 import org.failoverdashboard.history.internal.events.RecentHistory;
 import org.failoverdashboard.history.internal.incidents.DefaultIncidentNoteService;
 import org.failoverdashboard.history.internal.incidents.JdbcIncidentReportService;
-import org.failoverdashboard.history.internal.playback.ClusterViewReader;
 import org.failoverdashboard.history.internal.playback.ClusterViewRecorder;
 import org.failoverdashboard.history.internal.playback.HistoryQueryLimiter;
-import org.failoverdashboard.history.internal.playback.JdbcDecisionReplayService;
-import org.failoverdashboard.history.internal.playback.JdbcPointInTimeService;
-import org.failoverdashboard.history.internal.playback.PastSampleReader;
-import org.failoverdashboard.history.internal.samples.DiskSampleJournal;
 import org.failoverdashboard.history.internal.samples.SampleJournal;
-import org.failoverdashboard.history.internal.samples.SampleQueue;
-import org.failoverdashboard.history.internal.samples.SampleStore;
-import org.failoverdashboard.history.internal.samples.SampleWriter;
 import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 
@@ -73,8 +55,11 @@ class HistoryBeans {
   private DataSource replica;
 
   /** Shared by playback and decision replay. */
-  private final HistoryQueryLimiter queryLimiter =
-      new HistoryQueryLimiter(2, Duration.ofSeconds(5));
+  @Produces
+  @Singleton
+  HistoryQueryLimiter queryLimiter() {
+    return new HistoryQueryLimiter(2, Duration.ofSeconds(5));
+  }
 
   /** Records an event after its transaction commits, or immediately if there is no transaction. */
   void onEvent(
@@ -93,7 +78,7 @@ class HistoryBeans {
   @Produces
   @Singleton
   @Typed({ReplicaRoutingDataSource.class, HistoryReadSource.class})
-  ReplicaRoutingDataSource reports(
+  ReplicaRoutingDataSource replicaRouting(
       @Setting.Value(Setting.REPLICA_HOST) Optional<String> host,
       @Setting.Value(Setting.REPLICA_OLDEST_MS) int maxLagMs,
       Time time) {
@@ -104,7 +89,7 @@ class HistoryBeans {
 
   @Produces
   @Singleton
-  RecentHistory remembered(Event<RecordedEvent> recorded, Event<IncidentChanged> changed) {
+  RecentHistory recentHistory(Event<RecordedEvent> recorded, Event<IncidentChanged> changed) {
     return new RecentHistory(new CdiListener(recorded, changed));
   }
 
@@ -113,50 +98,29 @@ class HistoryBeans {
    */
   @Produces
   @Singleton
-  Journals journals(
+  EventJournal eventJournal(
       @Setting.Value(Setting.HISTORY_JOURNAL) Optional<String> directory,
       @Setting.Value(Setting.HISTORY_JOURNAL_MEGABYTES) int maxMegabytes) {
     return directory
         .filter(name -> !name.isBlank())
-        .map(name -> Journals.open(Path.of(name), maxMegabytes * 1_000_000L))
-        .orElse(Journals.NONE);
+        .map(name -> EventJournal.in(Path.of(name), maxMegabytes * 1_000_000L))
+        .orElse(EventJournal.NONE);
   }
 
   @Produces
   @Singleton
-  @Typed({EventWriter.class, EventBacklog.class, EventDurability.class})
-  EventWriter writer(
-      EventQueue queue,
-      EventReader reader,
-      RecentHistory recent,
-      ControlDatabase database,
-      Journals journals,
-      Time time) {
-    return new EventWriter(
-        queue,
-        new EventAppender(controlDatabase),
-        new EventStorePoller(reader, recent),
-        database,
-        journals.events(),
-        time);
+  SampleJournal sampleJournal(
+      @Setting.Value(Setting.HISTORY_JOURNAL) Optional<String> directory,
+      @Setting.Value(Setting.HISTORY_JOURNAL_MEGABYTES) int maxMegabytes) {
+    return directory
+        .filter(name -> !name.isBlank())
+        .map(name -> SampleJournal.in(Path.of(name), maxMegabytes * 1_000_000L))
+        .orElse(SampleJournal.NONE);
   }
 
   @Produces
   @Singleton
-  @Typed({SampleWriter.class, SampleBacklog.class})
-  SampleWriter sampleWriter(
-      SampleQueue queue,
-      @Setting.Value(Setting.INSTANCE) String instanceName,
-      ControlDatabase database,
-      Journals journals,
-      Time time) {
-    return new SampleWriter(
-        queue, new SampleStore(controlDatabase, instanceName), database, journals.samples(), time);
-  }
-
-  @Produces
-  @Singleton
-  SampleRetentionPolicy levels(
+  SampleRetentionPolicy retentionPolicy(
       @Setting.Value(Setting.HISTORY_KEEP_RAW_DAYS) int rawDays,
       @Setting.Value(Setting.HISTORY_KEEP_MINUTES_DAYS) int minutes,
       @Setting.Value(Setting.HISTORY_KEEP_HOURS_DAYS) int hours) {
@@ -172,32 +136,6 @@ class HistoryBeans {
       SampleRetentionPolicy retentionPolicy,
       Time time) {
     return new ChartReader(dataSource, instanceName, retentionPolicy, time);
-  }
-
-  @Produces
-  @Singleton
-  DecisionReplayService redecisions() {
-    return new JdbcDecisionReplayService(new ClusterViewReader(controlDatabase), queryLimiter);
-  }
-
-  @Produces
-  @Singleton
-  PointInTimeService past(
-      EventReader reader,
-      ChartService chartService,
-      SampleRetentionPolicy retentionPolicy,
-      Inventory inventory,
-      @Setting.Value(Setting.INSTANCE) String instanceName,
-      Time time) {
-    return new JdbcPointInTimeService(
-        reader,
-        new ClusterViewReader(controlDatabase),
-        new PastSampleReader(controlDatabase, retentionPolicy),
-        chartService,
-        inventory::regions,
-        queryLimiter,
-        instanceName,
-        time);
   }
 
   @Produces
@@ -221,18 +159,14 @@ class HistoryBeans {
       ChartService chartService,
       Inventory inventory,
       Event<DomainEvent> events,
+      EventAppender appender,
       IdGenerator idGenerator,
       Time time) {
     // Read from the primary, because a follow-up can be completed right after it is added.
     JdbcIncidentReportService reports =
         new JdbcIncidentReportService(reader, recent, chartService, inventory, time);
     return new DefaultIncidentNoteService(
-        incidentService,
-        reports::eventsOf,
-        events::fire,
-        new EventAppender(controlDatabase),
-        idGenerator,
-        time);
+        incidentService, reports::eventsOf, events::fire, appender, idGenerator, time);
   }
 
   @Produces
@@ -241,45 +175,26 @@ class HistoryBeans {
     return new JdbcAuditLog(dataSource);
   }
 
-  /** The disk buffers used while the control database is unavailable. */
-  record Journals(EventJournal events, SampleJournal samples) {
-    static final Journals NONE = new Journals(EventJournal.NONE, SampleJournal.NONE);
-
-    /**
-     * @param maxBytes how large each of the two files may become
-     */
-    static Journals open(Path directory, long maxBytes) {
-      return new Journals(
-          DiskEventJournal.in(directory, maxBytes), DiskSampleJournal.in(directory, maxBytes));
-    }
-  }
-
   /** Publishes history changes as CDI events. */
-  private static final class CdiListener implements RecentHistory.Listener {
+  private record CdiListener(
+      Event<RecordedEvent> recordedEvents, Event<IncidentChanged> incidentChanges)
+      implements RecentHistory.Listener {
     private static final Logger LOG = System.getLogger(CdiListener.class.getName());
-
-    private final Event<RecordedEvent> recorded;
-    private final Event<IncidentChanged> changed;
-
-    public CdiListener(Event<RecordedEvent> recorded, Event<IncidentChanged> changed) {
-      this.recorded = recorded;
-      this.changed = changed;
-    }
 
     @Override
     public void recorded(RecordedEvent event) {
-      notifySafely(() -> recorded.fire(event));
+      fireSafely(recordedEvents, event);
     }
 
     @Override
     public void changed(Incident incident) {
-      notifySafely(() -> changed.fire(new IncidentChanged(incident)));
+      fireSafely(incidentChanges, new IncidentChanged(incident));
     }
 
     /** Keeps a failing listener from interrupting the event's producer, which may be a failover. */
-    private static void notifySafely(Runnable notification) {
+    private static <T> void fireSafely(Event<T> event, T payload) {
       try {
-        notification.run();
+        event.fire(payload);
       } catch (RuntimeException e) {
         LOG.log(Level.ERROR, "A history listener failed", e);
       }

@@ -21,7 +21,6 @@ import org.failoverdashboard.history.api.incidents.Incident.State;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.HashChain;
 import org.failoverdashboard.history.domain.events.StoredEvent;
-import org.failoverdashboard.history.internal.events.DiskEventJournal;
 import org.failoverdashboard.history.internal.events.EventJournal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,7 +101,7 @@ class EventWriterIT extends StoredHistory {
   @Test
   void durableEventsAreInStoreOrJournalAfterRestart(@TempDir Path directory) throws Exception {
     Duration timeout = Duration.ofSeconds(30);
-    DiskEventJournal journal = (DiskEventJournal) DiskEventJournal.in(directory, 1_000_000);
+    EventJournal journal = EventJournal.in(directory, 1_000_000);
     TestObserver instance = new TestObserver(controlDatabase, QUEUE_CAPACITY, journal);
     instance.record(events.numberedEvent(0));
     assertThat(instance.durability.awaitDurable(0, timeout)).isTrue();
@@ -116,8 +115,7 @@ class EventWriterIT extends StoredHistory {
     controlDatabase.start();
 
     try (TestObserver next =
-        new TestObserver(
-            controlDatabase, QUEUE_CAPACITY, DiskEventJournal.in(directory, 1_000_000))) {
+        new TestObserver(controlDatabase, QUEUE_CAPACITY, EventJournal.in(directory, 1_000_000))) {
       next.awaitWritten();
     }
     assertThat(storedNumbers()).containsExactly(0, 1);
@@ -182,7 +180,7 @@ class EventWriterIT extends StoredHistory {
   @Test
   void journaledEventsSurviveCrashAndAreWrittenOnceFirst(@TempDir Path directory) throws Exception {
     Path savedDirectory = directory.resolve("kept");
-    DiskEventJournal journal = (DiskEventJournal) DiskEventJournal.in(savedDirectory, 1_000_000);
+    EventJournal journal = EventJournal.in(savedDirectory, 1_000_000);
     TestObserver killedInstance = new TestObserver(controlDatabase, QUEUE_CAPACITY, journal);
     record(killedInstance, 0, 100);
     killedInstance.awaitWritten();
@@ -193,7 +191,7 @@ class EventWriterIT extends StoredHistory {
     journal.close();
 
     controlDatabase.start();
-    EventJournal recoveredJournal = DiskEventJournal.in(savedDirectory, 1_000_000);
+    EventJournal recoveredJournal = EventJournal.in(savedDirectory, 1_000_000);
     assertThat(recoveredJournal.size()).isEqualTo(900);
     try (TestObserver next = new TestObserver(controlDatabase, QUEUE_CAPACITY, recoveredJournal)) {
       record(next, 1_000, 100);
@@ -210,15 +208,14 @@ class EventWriterIT extends StoredHistory {
   @Test
   void journalReplayedTwiceIsWrittenOnce(@TempDir Path directory) throws Exception {
     Path journalFile = directory.resolve("events.journal");
-    DiskEventJournal journal = (DiskEventJournal) DiskEventJournal.in(directory, 1_000_000);
+    EventJournal journal = EventJournal.in(directory, 1_000_000);
     journal.append(
         IntStream.range(0, 50).mapToObj(events::numberedEvent).map(EventContent::of).toList());
     journal.close();
     byte[] before = Files.readAllBytes(journalFile);
     for (int run = 0; run < 2; run++) {
       Files.write(journalFile, before);
-      DiskEventJournal reopenedJournal =
-          (DiskEventJournal) DiskEventJournal.in(directory, 1_000_000);
+      EventJournal reopenedJournal = EventJournal.in(directory, 1_000_000);
       try (TestObserver instance =
           new TestObserver(controlDatabase, QUEUE_CAPACITY, reopenedJournal)) {
         instance.awaitWritten();
@@ -232,7 +229,7 @@ class EventWriterIT extends StoredHistory {
   @Test
   void countsEventsBeyondJournalAndQueueCapacity(@TempDir Path directory) throws Exception {
     int capacity = 10;
-    DiskEventJournal journal = (DiskEventJournal) DiskEventJournal.in(directory, 4_000);
+    EventJournal journal = EventJournal.in(directory, 4_000);
     try (TestObserver instance = new TestObserver(controlDatabase, capacity, journal)) {
       instance.awaitWritten();
       controlDatabase.kill();

@@ -16,6 +16,7 @@ import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.UuidV7;
+import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.history.TestViews;
 import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.api.charts.SampleResolution;
@@ -58,7 +59,12 @@ class JdbcPointInTimeServiceIT extends StoredHistory {
             new PastSampleReader(controlDatabase.dataSource(), SampleRetentionPolicy.DEFAULT),
             new ChartReader(
                 controlDatabase.dataSource(), "here", SampleRetentionPolicy.DEFAULT, TIME),
-            () -> List.of(new Region("eu", "Frankfurt", 50.1, 8.6, "eu", List.of(), 1)),
+            new FixedInventory() {
+              @Override
+              public List<Region> regions() {
+                return List.of(new Region("eu", "Frankfurt", 50.1, 8.6, "eu", List.of(), 1));
+              }
+            },
             new HistoryQueryLimiter(1, Duration.ZERO),
             "here",
             TIME);

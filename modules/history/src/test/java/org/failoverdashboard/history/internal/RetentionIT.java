@@ -23,6 +23,7 @@ import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.history.TestViews;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.HashChainReport;
@@ -475,7 +476,7 @@ class RetentionIT extends StoredHistory {
             new PastSampleReader(controlDatabase.dataSource(), SampleRetentionPolicy.DEFAULT),
             new ChartReader(
                 controlDatabase.dataSource(), "here", SampleRetentionPolicy.DEFAULT, TIME),
-            List::of,
+            new FixedInventory(),
             new HistoryQueryLimiter(1, Duration.ZERO),
             "here",
             TIME);

@@ -14,7 +14,6 @@ import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.fixtures.ReadyDatabase;
 import org.failoverdashboard.history.api.charts.NodeSample;
-import org.failoverdashboard.history.internal.samples.DiskSampleJournal;
 import org.failoverdashboard.history.internal.samples.SampleJournal;
 import org.failoverdashboard.history.internal.samples.SampleQueue;
 import org.failoverdashboard.history.internal.samples.SampleStore;
@@ -35,7 +34,7 @@ class SampleWriterIT {
   void storesEachSampleOnceDespiteCrashAndRestart() throws Exception {
     Instant start = TIME.now().truncatedTo(ChronoUnit.HOURS);
     try (HistoryDatabase controlDatabase = new HistoryDatabase(directory)) {
-      DiskSampleJournal journal = openJournal();
+      SampleJournal journal = openJournal();
       SampleQueue queue = new SampleQueue(5_000);
       SampleWriter writer = writer(controlDatabase, queue, journal);
       Thread thread = Thread.ofVirtual().start(writer);
@@ -50,7 +49,7 @@ class SampleWriterIT {
       journal.close();
 
       controlDatabase.start();
-      try (DiskSampleJournal recoveredJournal = openJournal()) {
+      try (SampleJournal recoveredJournal = openJournal()) {
         assertThat(recoveredJournal.samples()).isEqualTo(2_000);
         SampleQueue nextQueue = new SampleQueue(5_000);
         SampleWriter next = writer(controlDatabase, nextQueue, recoveredJournal);
@@ -66,8 +65,8 @@ class SampleWriterIT {
     }
   }
 
-  private DiskSampleJournal openJournal() {
-    return (DiskSampleJournal) DiskSampleJournal.in(directory.resolve("journal"), 1_000_000);
+  private SampleJournal openJournal() {
+    return SampleJournal.in(directory.resolve("journal"), 1_000_000);
   }
 
   private SampleWriter writer(

@@ -1,5 +1,7 @@
 package org.failoverdashboard.history.domain.events;
 
+import java.util.List;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 
 /**
@@ -12,5 +14,9 @@ import org.failoverdashboard.history.api.events.RecordedEvent;
 public record StoredEvent(long position, long version, EventContent content, String hash) {
   public RecordedEvent recorded() {
     return new RecordedEvent(position, version, content.toDomainEvent());
+  }
+
+  public static List<DomainEvent> toDomainEvents(List<StoredEvent> events) {
+    return events.stream().map(event -> event.content().toDomainEvent()).toList();
   }
 }

@@ -47,6 +47,13 @@ public final class IncidentEventCache {
     this.maxOpen = maxOpen;
   }
 
+  /** Returns the incidents of these events that a cache of this capacity keeps, newest first. */
+  public static List<Incident> incidentsOf(List<DomainEvent> events, int capacity) {
+    IncidentEventCache cache = new IncidentEventCache(capacity);
+    events.forEach(cache::add);
+    return cache.newestFirst();
+  }
+
   /** Adds what happened last; the incident as it stands now, empty when nothing is new. */
   public Optional<Incident> add(DomainEvent event) {
     UUID id = event.incident();

@@ -1,7 +1,5 @@
 package org.failoverdashboard.history.internal.audit;
 
-import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -54,13 +52,13 @@ record AuditConditions(SqlStatementBuilder sql, AuditQuery query, @Nullable Audi
 
   void addTimeRange() {
     if (query.from() != null) {
-      sql.add(" and at >= ?", toUtc(query.from()));
+      sql.add(" and at >= ?", query.from());
     }
     if (query.to() != null) {
-      sql.add(" and at < ?", toUtc(query.to()));
+      sql.add(" and at < ?", query.to());
     }
     if (before != null) {
-      sql.add(" and (at, position) < (?, ?)", toUtc(before.at()), before.position());
+      sql.add(" and (at, position) < (?, ?)", before.at(), before.position());
     }
   }
 
@@ -116,9 +114,5 @@ record AuditConditions(SqlStatementBuilder sql, AuditQuery query, @Nullable Audi
 
   private static String[] streamNames(Set<String> clusters) {
     return clusters.stream().map(DomainEvent::clusterStream).toArray(String[]::new);
-  }
-
-  private static Object toUtc(Instant instant) {
-    return instant.atOffset(ZoneOffset.UTC);
   }
 }

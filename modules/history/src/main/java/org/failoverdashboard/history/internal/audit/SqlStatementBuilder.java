@@ -5,6 +5,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGStatement;
 
@@ -30,9 +31,7 @@ final class SqlStatementBuilder {
   PreparedStatement prepare(Connection connection) throws SQLException {
     PreparedStatement statement = connection.prepareStatement(sql.toString());
     statement.unwrap(PGStatement.class).setPrepareThreshold(0);
-    for (int i = 0; i < parameters.size(); i++) {
-      statement.setObject(i + 1, parameters.get(i));
-    }
+    Sql.bind(statement, parameters.toArray());
     return statement;
   }
 }

@@ -8,12 +8,13 @@ import java.sql.Types;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.history.api.charts.SampleResolution;
 import org.failoverdashboard.history.domain.charts.ChartBuckets;
-import org.failoverdashboard.history.internal.samples.SamplePartitions;
 import org.failoverdashboard.monitoring.api.views.LagStages;
 
 /**
@@ -67,22 +68,24 @@ public record ChartQuery(
   }
 
   private Instant readRaw(Instant start, ChartBuckets steps) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(RAW_SQL)) {
-      bind(statement, 1, start);
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          ChartBuckets.Step step = steps.at(readInstant(rows, 1));
-          step.count(1, rows.getInt(2));
-          for (int metric = 0; metric < METRICS.size(); metric++) {
-            double value = rows.getDouble(3 + metric);
-            if (!rows.wasNull()) {
-              step.band(metric).add(value);
-            }
-          }
-        }
+    Sql.each(
+        connection,
+        RAW_SQL,
+        row -> addSample(row, steps.at(readInstant(row, 1))),
+        series,
+        start,
+        to);
+    return to;
+  }
+
+  private static void addSample(ResultSet row, ChartBuckets.Step step) throws SQLException {
+    step.count(1, row.getInt(2));
+    for (int metric = 0; metric < METRICS.size(); metric++) {
+      double value = row.getDouble(3 + metric);
+      if (!row.wasNull()) {
+        step.band(metric).add(value);
       }
     }
-    return to;
   }
 
   /** The primary keys of minutes and hours hold every column that is read here. */
@@ -149,16 +152,13 @@ public record ChartQuery(
       PreparedStatement statement, SampleResolution level, Instant start, ChartBuckets steps)
       throws SQLException {
     statement.setObject(1, step.toMillis() + " ms", Types.OTHER);
-    statement.setObject(2, SamplePartitions.utc(steps.from()));
+    statement.setObject(2, steps.from().atOffset(ZoneOffset.UTC));
     long width = level.width().toMillis();
     Instant rollupStart = Instant.ofEpochMilli(start.toEpochMilli() / width * width);
-    bind(statement, 3, level == SampleResolution.RAW ? start : rollupStart);
-  }
-
-  private void bind(PreparedStatement statement, int first, Instant start) throws SQLException {
-    statement.setInt(first, series);
-    statement.setObject(first + 1, SamplePartitions.utc(start));
-    statement.setObject(first + 2, SamplePartitions.utc(to));
+    statement.setInt(3, series);
+    statement.setObject(
+        4, (level == SampleResolution.RAW ? start : rollupStart).atOffset(ZoneOffset.UTC));
+    statement.setObject(5, to.atOffset(ZoneOffset.UTC));
   }
 
   private static Instant readInstant(ResultSet row, int column) throws SQLException {

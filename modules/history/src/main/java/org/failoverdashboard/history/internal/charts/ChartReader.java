@@ -26,6 +26,7 @@ import org.failoverdashboard.history.domain.charts.ChartAnnotations;
 import org.failoverdashboard.history.domain.charts.ChartBuckets;
 import org.failoverdashboard.history.domain.charts.LagOnsetFinder;
 import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
+import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -153,25 +154,15 @@ public final class ChartReader implements ChartService {
 
   @Override
   public List<ChartAnnotation> marks(String cluster, Instant from, Instant to) {
-    try {
-      List<DomainEvent> events =
-          new EventReader(controlDatabase)
-                  .ofTypesBetween(
-                      DomainEvent.clusterStream(cluster),
-                      ChartAnnotations.EVENT_TYPES,
-                      from,
-                      to,
-                      MAX_EVENTS)
-                  .reversed()
-                  .stream()
-                  .map(stored -> stored.recorded().event())
-                  .toList();
-      List<ChartAnnotation> annotations = ChartAnnotations.of(events);
-      return annotations.subList(
-          Math.max(0, annotations.size() - MAX_ANNOTATIONS), annotations.size());
-    } catch (SQLException e) {
-      throw new HistoryUnavailableException(e);
-    }
+    EventReader reader = new EventReader(controlDatabase);
+    String stream = DomainEvent.clusterStream(cluster);
+    List<StoredEvent> events =
+        HistoryUnavailableException.translate(() ->
+            reader.ofTypesBetween(stream, ChartAnnotations.EVENT_TYPES, from, to, MAX_EVENTS));
+    List<ChartAnnotation> annotations =
+        ChartAnnotations.of(StoredEvent.toDomainEvents(events.reversed()));
+    return annotations.subList(
+        Math.max(0, annotations.size() - MAX_ANNOTATIONS), annotations.size());
   }
 
   /** Whole milliseconds, and never finer than the level is. */

@@ -11,6 +11,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.incidents.HistoryReadSource;
 import org.failoverdashboard.history.domain.charts.ReplicaLagEstimator;
@@ -42,7 +43,7 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
    * @param behind then; null where it is not known
    * @param trouble why the replica cannot be used at all; null where it can
    */
-  private record Seen(
+  private record Observation(
       long nanos, @Nullable Duration behind, @Nullable String trouble, boolean primary) {}
 
   private final DataSource primary;
@@ -51,7 +52,7 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
   private final Time time;
   private final ReplicaLagEstimator replicaLagEstimator =
       new ReplicaLagEstimator(MAX_TRACKED_POSITIONS);
-  private volatile Seen seen;
+  private volatile Observation observation;
   private boolean lastLoggedUsesReplica = true;
 
   /**
@@ -64,7 +65,7 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
     this.replica = replica;
     this.maxLag = maxLag;
     this.time = time;
-    this.seen = new Seen(time.nanoTime(), null, "it has not been checked yet", true);
+    this.observation = new Observation(time.nanoTime(), null, "it has not been checked yet", true);
   }
 
   /** Refreshes the availability of both servers and the replica's lag. */
@@ -73,7 +74,7 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
       return;
     }
     boolean primaryReachable = probePrimary();
-    seen = probeReplica(replica, primaryReachable);
+    observation = probeReplica(replica, primaryReachable);
     Optional<ReadSourceStatus> now = current();
     if (now.isPresent() && now.get().replica() != lastLoggedUsesReplica) {
       lastLoggedUsesReplica = now.get().replica();
@@ -90,7 +91,7 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
     if (replica == null) {
       return Optional.empty();
     }
-    Seen now = seen;
+    Observation now = observation;
     Duration lag = currentLag(now);
     if (isFresh(now)) {
       return Optional.of(new ReadSourceStatus(true, lag, ""));
@@ -108,13 +109,13 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
         : "the replica is %.1f s behind".formatted(lag.toMillis() / 1e3);
   }
 
-  private boolean isFresh(Seen now) {
+  private boolean isFresh(Observation now) {
     Duration lag = currentLag(now);
     return now.trouble() == null && lag != null && lag.compareTo(maxLag) <= 0;
   }
 
   /** It goes on growing old until it is asked again. */
-  private @Nullable Duration currentLag(Seen now) {
+  private @Nullable Duration currentLag(Observation now) {
     return now.behind() == null
         ? null
         : now.behind().plusNanos(Math.max(0, time.nanoTime() - now.nanos()));
@@ -125,12 +126,12 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
     if (replica == null) {
       return primary.getConnection();
     }
-    Seen now = seen;
+    Observation now = observation;
     if (isFresh(now)) {
       try {
         return replica.getConnection();
       } catch (SQLException e) {
-        seen = new Seen(time.nanoTime(), null, firstMessageLine(e), now.primary());
+        observation = new Observation(time.nanoTime(), null, Sql.errorSummary(e), now.primary());
         return primary.getConnection();
       }
     }
@@ -140,7 +141,7 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
       if (now.trouble() != null) {
         throw e;
       }
-      seen = new Seen(now.nanos(), now.behind(), null, false);
+      observation = new Observation(now.nanos(), now.behind(), null, false);
       return replica.getConnection();
     }
   }
@@ -158,16 +159,16 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
     }
   }
 
-  private Seen probeReplica(DataSource source, boolean primaryReachable) {
+  private Observation probeReplica(DataSource source, boolean primaryReachable) {
     try {
       Long replayLsn = queryLong(source, REPLAY_LSN_SQL);
       long now = time.nanoTime();
       return replayLsn == null
-          ? new Seen(now, null, "it is not a standby", primaryReachable)
-          : new Seen(
+          ? new Observation(now, null, "it is not a standby", primaryReachable)
+          : new Observation(
               now, replicaLagEstimator.behind(replayLsn, now).orElse(null), null, primaryReachable);
     } catch (SQLException e) {
-      return new Seen(time.nanoTime(), null, firstMessageLine(e), primaryReachable);
+      return new Observation(time.nanoTime(), null, Sql.errorSummary(e), primaryReachable);
     }
   }
 
@@ -179,10 +180,6 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
       long number = row.getLong(1);
       return row.wasNull() ? null : Long.valueOf(number);
     }
-  }
-
-  private static String firstMessageLine(SQLException e) {
-    return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
   }
 
   @Override

@@ -2,7 +2,6 @@ package org.failoverdashboard.history.internal.events;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -82,8 +81,6 @@ final class ChainAnchorReader {
   }
 
   private static Anchor toAnchor(ResultSet row) throws SQLException {
-    String hash = HexFormat.of().formatHex(row.getBytes("hash"));
-    return new Anchor(
-        row.getString("stream"), new Link(row.getLong("version"), hash), row.getLong("position"));
+    return new Anchor(row.getString("stream"), EventReader.link(row), row.getLong("position"));
   }
 }

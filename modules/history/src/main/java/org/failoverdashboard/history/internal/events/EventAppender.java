@@ -1,11 +1,10 @@
 package org.failoverdashboard.history.internal.events;
 
+import jakarta.inject.Inject;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -15,8 +14,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.CurrentRequest;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.HashChain;
@@ -30,6 +31,7 @@ import org.failoverdashboard.regions.api.errors.StaleVersionException;
  * and positions become visible in order. Existing event IDs are skipped, so a batch can be retried
  * when its outcome is unknown.
  */
+@SingletonBean
 public final class EventAppender {
   /** An arbitrary unique lock key: "history" in ASCII. */
   private static final long APPEND_LOCK_KEY = 0x686973746f7279L;
@@ -56,6 +58,7 @@ public final class EventAppender {
 
   private final DataSource controlDatabase;
 
+  @Inject
   public EventAppender(DataSource controlDatabase) {
     this.controlDatabase = controlDatabase;
   }
@@ -113,28 +116,19 @@ public final class EventAppender {
    * that the others can go on (PostgreSQL manual, idle_in_transaction_session_timeout).
    */
   static void lock(Connection connection) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select set_config('idle_in_transaction_session_timeout', '5s', true),"
-                + " pg_advisory_xact_lock(?)")) {
-      statement.setLong(1, APPEND_LOCK_KEY);
-      statement.execute();
-    }
+    Sql.call(
+        connection,
+        "select set_config('idle_in_transaction_session_timeout', '5s', true),"
+            + " pg_advisory_xact_lock(?)",
+        APPEND_LOCK_KEY);
   }
 
   private static List<EventContent> findUnstored(Connection connection, List<EventContent> events)
       throws SQLException {
-    Set<UUID> storedIds = new HashSet<>();
-    Object[] ids = events.stream().map(EventContent::id).toArray();
-    try (PreparedStatement statement =
-        connection.prepareStatement("select id from event where id = any (?)")) {
-      statement.setArray(1, connection.createArrayOf("uuid", ids));
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          storedIds.add(rows.getObject(1, UUID.class));
-        }
-      }
-    }
+    Array ids = connection.createArrayOf("uuid", events.stream().map(EventContent::id).toArray());
+    String sql = "select id from event where id = any (?)";
+    Set<UUID> storedIds =
+        new HashSet<>(Sql.list(connection, sql, row -> row.getObject(1, UUID.class), ids));
     return events.stream().filter(event -> storedIds.add(event.id())).toList();
   }
 
@@ -146,7 +140,22 @@ public final class EventAppender {
       for (EventContent event : events) {
         Link link = lastLinks.getOrDefault(event.stream(), HashChain.START).next(event);
         lastLinks.put(event.stream(), link);
-        bind(statement, event, link);
+        Sql.bind(
+            statement,
+            event.id(),
+            event.stream(),
+            link.version(),
+            event.type(),
+            event.schemaVersion(),
+            event.at(),
+            event.actor().kind(),
+            event.actor().name(),
+            event.incident(),
+            event.cause(),
+            event.correlation(),
+            event.reason(),
+            event.payload(),
+            HexFormat.of().parseHex(link.hash()));
         statement.addBatch();
       }
       statement.executeBatch();
@@ -156,34 +165,11 @@ public final class EventAppender {
   private static Map<String, Link> readLastLinks(Connection connection, Set<String> streams)
       throws SQLException {
     Map<String, Link> lastLinks = new HashMap<>();
-    Array streamArray = connection.createArrayOf("text", streams.toArray());
-    try (PreparedStatement statement = connection.prepareStatement(LAST_LINKS_SQL)) {
-      statement.setArray(1, streamArray);
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          String hash = HexFormat.of().formatHex(rows.getBytes("hash"));
-          lastLinks.put(rows.getString("stream"), new Link(rows.getLong("version"), hash));
-        }
-      }
-    }
+    Sql.each(
+        connection,
+        LAST_LINKS_SQL,
+        row -> lastLinks.put(row.getString("stream"), EventReader.link(row)),
+        connection.createArrayOf("text", streams.toArray()));
     return lastLinks;
-  }
-
-  private static void bind(PreparedStatement statement, EventContent event, Link link)
-      throws SQLException {
-    statement.setObject(1, event.id());
-    statement.setString(2, event.stream());
-    statement.setLong(3, link.version());
-    statement.setString(4, event.type());
-    statement.setInt(5, event.schemaVersion());
-    statement.setObject(6, event.at().atOffset(ZoneOffset.UTC));
-    statement.setString(7, event.actor().kind());
-    statement.setString(8, event.actor().name());
-    statement.setObject(9, event.incident());
-    statement.setObject(10, event.cause());
-    statement.setObject(11, event.correlation());
-    statement.setString(12, event.reason());
-    statement.setString(13, event.payload());
-    statement.setBytes(14, HexFormat.of().parseHex(link.hash()));
   }
 }

@@ -13,6 +13,7 @@ import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.history.domain.events.EventContent;
+import org.failoverdashboard.history.domain.events.HashChain.Link;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.jspecify.annotations.Nullable;
 
@@ -326,6 +327,11 @@ public final class EventReader {
     return Sql.list(controlDatabase, sql, EventReader::event, parameters);
   }
 
+  /** Reads the columns {@code version} and {@code hash}. */
+  public static Link link(ResultSet row) throws SQLException {
+    return new Link(row.getLong("version"), HexFormat.of().formatHex(row.getBytes("hash")));
+  }
+
   public static StoredEvent event(ResultSet row) throws SQLException {
     EventContent content =
         new EventContent(
@@ -340,10 +346,7 @@ public final class EventReader {
             row.getObject("correlation", UUID.class),
             row.getString("reason"),
             row.getString("payload"));
-    return new StoredEvent(
-        row.getLong("position"),
-        row.getLong("version"),
-        content,
-        HexFormat.of().formatHex(row.getBytes("hash")));
+    Link link = link(row);
+    return new StoredEvent(row.getLong("position"), link.version(), content, link.hash());
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.events;
 
+import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.PurgedEvents;
@@ -20,6 +22,7 @@ import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
  * Loads recent events into memory at startup, then polls for events appended by any instance. Used
  * by one thread.
  */
+@SingletonBean
 public final class EventStorePoller {
   private static final int PAGE_SIZE = 500;
 
@@ -31,6 +34,7 @@ public final class EventStorePoller {
   private long position;
   private boolean loaded;
 
+  @Inject
   public EventStorePoller(EventReader reader, RecentHistory recent) {
     this.reader = reader;
     this.recent = recent;
@@ -47,7 +51,7 @@ public final class EventStorePoller {
     incidentEvents.addAll(reader.ofIncidentsBefore(MAX_UUID, RecentHistory.MAX_INCIDENTS));
     recent.loaded(
         newestEvents.reversed().stream().map(StoredEvent::recorded).toList(),
-        incidentEvents.stream().map(event -> event.content().toDomainEvent()).toList());
+        StoredEvent.toDomainEvents(incidentEvents));
     position = newestEvents.isEmpty() ? 0 : newestEvents.getFirst().position();
     loaded = true;
   }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.events;
 
+import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.SqlErrors;
@@ -25,6 +27,7 @@ import org.failoverdashboard.history.domain.events.EventContent;
  * drained first. The store ignores duplicate IDs. Each event is therefore written once and in
  * order, across outages and restarts.
  */
+@SingletonBean
 public final class EventWriter implements Runnable, EventBacklog, EventDurability {
   private static final Logger LOG = System.getLogger(EventWriter.class.getName());
 
@@ -58,6 +61,7 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
   private volatile boolean storeAvailable;
   private volatile boolean stopping;
 
+  @Inject
   public EventWriter(
       EventQueue queue,
       EventAppender appender,
@@ -186,7 +190,10 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
       throws SQLException {
     store(events);
     poller.poll(localEvents.stream().map(EventContent::id).collect(Collectors.toSet()));
-    recordSuccess(!events.isEmpty());
+    storeAvailable = true;
+    if (!events.isEmpty()) {
+      database.reportAvailable();
+    }
   }
 
   private void store(List<EventContent> events) throws SQLException {
@@ -240,13 +247,6 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
   private void recordLoss(String type, UUID id, Exception cause) {
     unstorableCount++;
     LOG.log(Level.ERROR, "Event " + id + " (" + type + ") cannot be stored and is lost", cause);
-  }
-
-  private void recordSuccess(boolean stored) {
-    storeAvailable = true;
-    if (stored) {
-      database.reportAvailable();
-    }
   }
 
   private void recordFailure(Exception cause) {

@@ -3,7 +3,6 @@ package org.failoverdashboard.history.internal.events;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -32,7 +31,11 @@ public final class HashChainVerifier {
 
   private final EventReader reader;
   private final ChainAnchorReader anchors;
-  private final EndsDigest ends = new EndsDigest();
+
+  /** Covers the last link of every stream, in the order of the streams. */
+  private final MessageDigest endsDigest = Sha256.digest();
+
+  private int streamCount;
   private long events;
   private long purgedCount;
   private int unknownEnds;
@@ -40,7 +43,7 @@ public final class HashChainVerifier {
   private @Nullable InvalidEvent first;
 
   /** One stream, walked once. */
-  private record Walked(Link end, long events, @Nullable Break broken) {}
+  private record StreamResult(Link end, long events, @Nullable Break broken) {}
 
   public HashChainVerifier(DataSource controlDatabase) {
     this.reader = new EventReader(controlDatabase);
@@ -64,49 +67,51 @@ public final class HashChainVerifier {
     }
     return new HashChainReport(
         events,
-        ends.streams(),
+        streamCount,
         purgedCount,
         unknownEnds,
-        new HashChainCheckpoint(end, ends.digest()),
+        new HashChainCheckpoint(end, HexFormat.of().formatHex(endsDigest.digest())),
         brokenStreams,
         first);
   }
 
   /** Also those of which no event is left, in an order that no server's collation changes. */
-  private List<String> streamNames(boolean hasAnchors) throws SQLException {
+  private TreeSet<String> streamNames(boolean hasAnchors) throws SQLException {
     TreeSet<String> streams = new TreeSet<>(reader.streamNames());
     if (hasAnchors) {
       anchors.findAll().forEach(anchor -> streams.add(anchor.stream()));
     }
-    return new ArrayList<>(streams);
+    return streams;
   }
 
   private void verifyStream(String stream, long end, boolean hasAnchors) throws SQLException {
     Anchor anchor = findAnchor(stream, hasAnchors);
-    Walked walked = verifyFromAnchor(stream, anchor, end);
-    while (walked.broken() != null && !Objects.equals(anchor, findAnchor(stream, hasAnchors))) {
+    StreamResult result = verifyFromAnchor(stream, anchor, end);
+    while (result.broken() != null && !Objects.equals(anchor, findAnchor(stream, hasAnchors))) {
       // Retention deleted more events in the meantime.
       anchor = findAnchor(stream, hasAnchors);
-      walked = verifyFromAnchor(stream, anchor, end);
+      result = verifyFromAnchor(stream, anchor, end);
     }
-    events += walked.events();
-    if (walked.broken() != null) {
-      StoredEvent event = walked.broken().event();
+    events += result.events();
+    if (result.broken() != null) {
+      StoredEvent event = result.broken().event();
       recordBrokenStream(
           new InvalidEvent(
               event.position(),
               stream,
               event.version(),
               event.content().id(),
-              walked.broken().reason()));
+              result.broken().reason()));
     }
     if (anchor != null) {
       purgedCount += anchor.end().version();
     }
     if (anchor != null && anchor.position() > end) {
       unknownEnds++;
-    } else if (!walked.end().equals(HashChain.START)) {
-      ends.add(stream, walked.end());
+    } else if (!result.end().equals(HashChain.START)) {
+      String entry = stream + '\0' + result.end().version() + '\0' + result.end().hash() + '\0';
+      endsDigest.update(entry.getBytes(StandardCharsets.UTF_8));
+      streamCount++;
     }
   }
 
@@ -114,7 +119,7 @@ public final class HashChainVerifier {
     return hasAnchors ? anchors.findByStream(stream).orElse(null) : null;
   }
 
-  private Walked verifyFromAnchor(String stream, @Nullable Anchor anchor, long end)
+  private StreamResult verifyFromAnchor(String stream, @Nullable Anchor anchor, long end)
       throws SQLException {
     Link last = anchor == null ? HashChain.START : anchor.end();
     Break firstBreak = null;
@@ -130,39 +135,13 @@ public final class HashChainVerifier {
       }
       eventCount += page.size();
     } while (page.size() == PAGE_SIZE);
-    return new Walked(last, eventCount, firstBreak);
+    return new StreamResult(last, eventCount, firstBreak);
   }
 
   private void recordBrokenStream(InvalidEvent invalidEvent) {
     brokenStreams++;
     if (first == null || invalidEvent.position() < first.position()) {
       first = invalidEvent;
-    }
-  }
-
-  /**
-   * One digest over the ends of all streams: equal only where every stream ended with the same
-   * event.
-   */
-  private static final class EndsDigest {
-    private final MessageDigest digest = Sha256.digest();
-    private int streamCount;
-
-    /** Takes in the end of the next stream; the order of the streams matters. */
-    public void add(String stream, Link end) {
-      digest.update(
-          (stream + '\0' + end.version() + '\0' + end.hash() + '\0')
-              .getBytes(StandardCharsets.UTF_8));
-      streamCount++;
-    }
-
-    public int streams() {
-      return streamCount;
-    }
-
-    /** In lower-case hexadecimal digits; nothing may be added afterwards. */
-    public String digest() {
-      return HexFormat.of().formatHex(digest.digest());
     }
   }
 }

@@ -2,10 +2,10 @@ package org.failoverdashboard.history.internal.events;
 
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.EventLog;
 import org.failoverdashboard.history.api.events.RecordedEvent;
@@ -24,36 +24,30 @@ public final class JdbcEventLog implements EventLog {
     this.recent = recent;
   }
 
-  /** A page of the store from a position on. */
-  private interface Page {
-    List<StoredEvent> before(long position) throws SQLException;
-  }
-
   @Override
   public List<RecordedEvent> page(@Nullable String stream, @Nullable Long before, int limit) {
-    return readPage(before, position -> reader.before(stream, position, limit));
+    return readPage(() -> reader.before(stream, upperBound(before), limit));
   }
 
   @Override
   public List<RecordedEvent> pageOf(Set<String> streams, @Nullable Long before, int limit) {
-    return readPage(before, position -> reader.ofStreamsBefore(streams, position, limit));
+    return readPage(() -> reader.ofStreamsBefore(streams, upperBound(before), limit));
   }
 
   @Override
   public List<RecordedEvent> correlatedWith(
       UUID correlationId, @Nullable Set<String> streams, @Nullable Long before, int limit) {
-    return readPage(
-        before, position -> reader.correlatedWith(correlationId, streams, position, limit));
+    return readPage(() -> reader.correlatedWith(correlationId, streams, upperBound(before), limit));
   }
 
-  private static List<RecordedEvent> readPage(@Nullable Long before, Page page) {
-    try {
-      return page.before(before == null ? Long.MAX_VALUE : before).stream()
-          .map(StoredEvent::recorded)
-          .toList();
-    } catch (SQLException e) {
-      throw new HistoryUnavailableException(e);
-    }
+  private static long upperBound(@Nullable Long before) {
+    return before == null ? Long.MAX_VALUE : before;
+  }
+
+  private static List<RecordedEvent> readPage(SqlErrors.Query<List<StoredEvent>> query) {
+    return HistoryUnavailableException.translate(query).stream()
+        .map(StoredEvent::recorded)
+        .toList();
   }
 
   @Override

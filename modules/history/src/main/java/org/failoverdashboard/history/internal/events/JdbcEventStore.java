@@ -117,22 +117,21 @@ public final class JdbcEventStore implements EventStore {
         return;
       }
     }
-    Transactions.call(
+    Transactions.run(
         controlDatabase,
         connection -> {
           // Hold the lock so that each incident is closed once.
           EventAppender.lock(connection);
-          return appendAll(connection, closingEventsForRecovered(connection))
-              + appendAll(connection, closingEventsForDeleted(connection));
+          appendAll(connection, closingEventsForRecovered(connection));
+          appendAll(connection, closingEventsForDeleted(connection));
         });
   }
 
-  private static int appendAll(Connection connection, List<DomainEvent> closingEvents)
+  private static void appendAll(Connection connection, List<DomainEvent> closingEvents)
       throws SQLException {
     if (!closingEvents.isEmpty()) {
       EventAppender.appendTo(connection, closingEvents);
     }
-    return closingEvents.size();
   }
 
   private List<DomainEvent> closingEventsForRecovered(Connection connection) throws SQLException {

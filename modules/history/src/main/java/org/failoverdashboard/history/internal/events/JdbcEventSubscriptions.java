@@ -4,7 +4,6 @@ import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.SingletonBean;
@@ -51,29 +50,18 @@ public final class JdbcEventSubscriptions implements EventSubscriptions {
 
   @Override
   public int deliver(String name, Set<String> types, Subscriber subscriber) {
-    try {
-      return Transactions.call(
-          controlDatabase,
-          connection -> {
-            OptionalLong position = lockPosition(connection, name);
-            return position.isEmpty()
-                ? 0
-                : deliver(connection, name, position.getAsLong(), types, subscriber);
-          });
-    } catch (SQLException e) {
-      throw new HistoryUnavailableException(e);
-    }
+    return HistoryUnavailableException.translate(() ->
+        Transactions.call(
+            controlDatabase, connection -> deliver(connection, name, types, subscriber)));
   }
 
-  private static OptionalLong lockPosition(Connection connection, String name) throws SQLException {
-    Sql.update(connection, SUBSCRIBE_SQL, name);
-    Long position = Sql.first(connection, LOCK_POSITION_SQL, row -> row.getLong(1), name);
-    return position == null ? OptionalLong.empty() : OptionalLong.of(position);
-  }
-
-  private int deliver(
-      Connection connection, String name, long from, Set<String> types, Subscriber subscriber)
+  private int deliver(Connection connection, String name, Set<String> types, Subscriber subscriber)
       throws SQLException {
+    Sql.update(connection, SUBSCRIBE_SQL, name);
+    Long from = Sql.first(connection, LOCK_POSITION_SQL, row -> row.getLong(1), name);
+    if (from == null) {
+      return 0;
+    }
     long newestPosition = reader.newestPosition();
     List<StoredEvent> page =
         reader.read(NEXT_EVENTS_SQL, from, newestPosition, types.toArray(String[]::new), PAGE_SIZE);
@@ -83,12 +71,8 @@ public final class JdbcEventSubscriptions implements EventSubscriptions {
     }
     boolean caughtUp = deliveredCount == page.size() && page.size() < PAGE_SIZE;
     long deliveredPosition = deliveredCount == 0 ? from : page.get(deliveredCount - 1).position();
-    updatePosition(connection, name, caughtUp ? newestPosition : deliveredPosition);
-    return deliveredCount;
-  }
-
-  private static void updatePosition(Connection connection, String name, long position)
-      throws SQLException {
+    long position = caughtUp ? newestPosition : deliveredPosition;
     Sql.update(connection, "update subscription set position = ? where name = ?", position, name);
+    return deliveredCount;
   }
 }

@@ -109,11 +109,7 @@ public final class DefaultIncidentNoteService implements IncidentNoteService {
             actor,
             resolutionText,
             Map.of("follow_up", followUpId.toString()));
-    try {
-      appendIf(() -> requireOpenFollowUp(incident, followUpId), completionEvent);
-    } catch (SQLException e) {
-      throw new HistoryUnavailableException(e);
-    }
+    appendIf(() -> requireOpenFollowUp(incident, followUpId), completionEvent);
   }
 
   @Override
@@ -122,11 +118,7 @@ public final class DefaultIncidentNoteService implements IncidentNoteService {
     DomainEvent reviewEvent =
         createEvent(
             incident, ClosureEvents.LOSS_REVIEWED, actor, NoteEvents.text("note", note), Map.of());
-    try {
-      appendIf(() -> requireUnreviewedLoss(incident), reviewEvent);
-    } catch (SQLException e) {
-      throw new HistoryUnavailableException(e);
-    }
+    appendIf(() -> requireUnreviewedLoss(incident), reviewEvent);
     // Makes the review visible to the caller's next request. The store ignores the duplicate.
     eventPublisher.accept(reviewEvent);
   }
@@ -152,17 +144,19 @@ public final class DefaultIncidentNoteService implements IncidentNoteService {
   }
 
   /** Uses optimistic locking, so that only one of two concurrent requests succeeds. */
-  private void appendIf(Precondition precondition, DomainEvent event) throws SQLException {
+  private void appendIf(Precondition precondition, DomainEvent event) {
     for (int attempt = 1; ; attempt++) {
-      long expectedVersion = appender.version(event.stream());
-      precondition.check();
       try {
+        long expectedVersion = appender.version(event.stream());
+        precondition.check();
         appender.append(event, expectedVersion);
         return;
       } catch (StaleVersionException conflict) {
         if (attempt == MAX_ATTEMPTS) {
           throw conflict;
         }
+      } catch (SQLException e) {
+        throw new HistoryUnavailableException(e);
       }
     }
   }

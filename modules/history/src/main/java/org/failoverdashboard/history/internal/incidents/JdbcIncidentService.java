@@ -2,7 +2,6 @@ package org.failoverdashboard.history.internal.incidents;
 
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,6 +10,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentService;
@@ -49,8 +49,7 @@ public final class JdbcIncidentService implements IncidentService {
   @Override
   public List<Incident> page(@Nullable UUID before, int limit) {
     UUID end = upperBound(before);
-    return mergePage(
-        loadStored(() -> reader.ofIncidentsBefore(end, limit), limit), _ -> true, end, limit);
+    return mergePage(load(() -> reader.ofIncidentsBefore(end, limit)), _ -> true, end, limit);
   }
 
   @Override
@@ -59,7 +58,7 @@ public final class JdbcIncidentService implements IncidentService {
     Set<String> streams =
         clusters.stream().map(DomainEvent::clusterStream).collect(Collectors.toUnmodifiableSet());
     return mergePage(
-        loadStored(() -> reader.ofIncidentsBefore(streams, end, limit), limit),
+        load(() -> reader.ofIncidentsBefore(streams, end, limit)),
         incident -> clusters.contains(incident.cluster()),
         end,
         limit);
@@ -70,9 +69,10 @@ public final class JdbcIncidentService implements IncidentService {
   }
 
   private List<Incident> mergePage(
-      List<Incident> storedIncidents, Predicate<Incident> filter, UUID end, int limit) {
+      List<DomainEvent> storedEvents, Predicate<Incident> filter, UUID end, int limit) {
     TreeMap<UUID, Incident> incidentsById = new TreeMap<>(IncidentEventCache.NEWEST_FIRST);
-    storedIncidents.forEach(incident -> incidentsById.put(incident.id(), incident));
+    IncidentEventCache.incidentsOf(storedEvents, limit)
+        .forEach(incident -> incidentsById.put(incident.id(), incident));
     recent.newestIncidents().stream()
         .filter(filter)
         .forEach(incident -> incidentsById.put(incident.id(), incident));
@@ -81,32 +81,12 @@ public final class JdbcIncidentService implements IncidentService {
 
   @Override
   public Optional<Incident> incident(UUID id) {
-    return recent.incident(id).or(() -> loadStored(id));
+    return recent
+        .incident(id)
+        .or(() -> IncidentProjection.project(load(() -> reader.ofIncident(id))));
   }
 
-  /** Reads the events of incidents. */
-  private interface Reading {
-    List<StoredEvent> events() throws SQLException;
-  }
-
-  private static List<Incident> loadStored(Reading reading, int limit) {
-    IncidentEventCache incidentCache = new IncidentEventCache(limit);
-    try {
-      reading.events().stream()
-          .map(event -> event.content().toDomainEvent())
-          .forEach(incidentCache::add);
-    } catch (SQLException e) {
-      throw new HistoryUnavailableException(e);
-    }
-    return incidentCache.newestFirst();
-  }
-
-  private Optional<Incident> loadStored(UUID id) {
-    try {
-      return IncidentProjection.project(
-          reader.ofIncident(id).stream().map(event -> event.content().toDomainEvent()).toList());
-    } catch (SQLException e) {
-      throw new HistoryUnavailableException(e);
-    }
+  private static List<DomainEvent> load(SqlErrors.Query<List<StoredEvent>> query) {
+    return StoredEvent.toDomainEvents(HistoryUnavailableException.translate(query));
   }
 }

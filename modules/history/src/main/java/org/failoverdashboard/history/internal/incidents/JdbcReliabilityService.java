@@ -1,23 +1,21 @@
 package org.failoverdashboard.history.internal.incidents;
 
 import jakarta.inject.Inject;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.Function;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.ReliabilityReport;
 import org.failoverdashboard.history.api.incidents.ReliabilityService;
+import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
 import org.failoverdashboard.history.domain.incidents.ReliabilityProjection;
-import org.failoverdashboard.history.domain.incidents.TimeRanges;
 import org.failoverdashboard.history.internal.charts.ReplicaRoutingDataSource;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.RecentHistory;
@@ -64,7 +62,7 @@ public final class JdbcReliabilityService implements ReliabilityService {
             from,
             to,
             name -> objective == null ? availabilityObjective(clusters, name) : objective,
-            readMonitoredPeriods(),
+            HistoryUnavailableException.translate(() -> MonitoredPeriods.read(replica, time.now())),
             time.now());
     return new ReliabilityReport(
         from,
@@ -87,22 +85,9 @@ public final class JdbcReliabilityService implements ReliabilityService {
 
   /** One at a time, since each holds that many. */
   private synchronized List<Incident> loadIncidents(Instant from, Instant to) {
-    IncidentEventCache incidentCache = new IncidentEventCache(MAX_INCIDENTS);
-    try {
-      reader.ofIncidentsBegun(from, to, MAX_INCIDENTS).stream()
-          .map(event -> event.content().toDomainEvent())
-          .forEach(incidentCache::add);
-    } catch (SQLException e) {
-      throw new HistoryUnavailableException(e);
-    }
-    return incidentCache.newestFirst();
-  }
-
-  private Function<String, TimeRanges> readMonitoredPeriods() {
-    try {
-      return MonitoredPeriods.read(replica, time.now());
-    } catch (SQLException e) {
-      throw new HistoryUnavailableException(e);
-    }
+    List<StoredEvent> events =
+        HistoryUnavailableException.translate(
+            () -> reader.ofIncidentsBegun(from, to, MAX_INCIDENTS));
+    return IncidentEventCache.incidentsOf(StoredEvent.toDomainEvents(events), MAX_INCIDENTS);
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.playback;
 
+import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -7,12 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.jspecify.annotations.Nullable;
 
 /** Reads recorded cluster views from the event store. */
+@SingletonBean
 public final class ClusterViewReader {
   private static final String TYPE_CONDITION = "type = 'cluster.view_changed'";
 
@@ -57,6 +60,7 @@ public final class ClusterViewReader {
 
   private final DataSource controlDatabase;
 
+  @Inject
   public ClusterViewReader(DataSource controlDatabase) {
     this.controlDatabase = controlDatabase;
   }

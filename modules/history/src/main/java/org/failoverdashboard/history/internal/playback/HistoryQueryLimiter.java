@@ -3,7 +3,7 @@ package org.failoverdashboard.history.internal.playback;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 
 /** Limits concurrent memory-intensive history queries, so that they cannot starve a failover. */
@@ -23,12 +23,12 @@ public final class HistoryQueryLimiter {
   /**
    * Does it as soon as there is a place.
    *
-   * @throws HistoryUnavailableException when there was none in time
+   * @throws HistoryUnavailableException when there was none in time, or on an SQL error
    */
-  public <T> T with(Supplier<T> query) {
+  public <T> T with(SqlErrors.Query<T> query) {
     acquirePermit();
     try {
-      return query.get();
+      return HistoryUnavailableException.translate(query);
     } finally {
       semaphore.release();
     }

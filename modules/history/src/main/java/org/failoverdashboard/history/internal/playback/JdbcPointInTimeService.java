@@ -1,5 +1,8 @@
 package org.failoverdashboard.history.internal.playback;
 
+import static org.failoverdashboard.history.domain.events.StoredEvent.toDomainEvents;
+
+import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Comparator;
@@ -10,9 +13,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.charts.Chart;
@@ -30,11 +34,12 @@ import org.failoverdashboard.history.domain.playback.PointInTimeProjection;
 import org.failoverdashboard.history.domain.playback.PointInTimeProjection.Existence;
 import org.failoverdashboard.history.domain.playback.ViewEvents;
 import org.failoverdashboard.history.internal.events.EventReader;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Region;
 import org.jspecify.annotations.Nullable;
 
 /** Reconstructs past states from stored views, events and samples. */
+@SingletonBean
 public final class JdbcPointInTimeService implements PointInTimeService {
   private static final int MAX_INCIDENTS = 20;
   private static final int MAX_EVENTS = 60;
@@ -45,30 +50,30 @@ public final class JdbcPointInTimeService implements PointInTimeService {
   private final ClusterViewReader views;
   private final PastSampleReader sampleReader;
   private final ChartService chartService;
-  private final Supplier<List<Region>> regions;
+  private final Inventory inventory;
   private final HistoryQueryLimiter queryLimiter;
   private final String localInstance;
   private final Time time;
 
   /**
-   * @param regions the current regions
    * @param queryLimiter limits concurrent playbacks
    * @param localInstance this instance's name
    */
+  @Inject
   public JdbcPointInTimeService(
       EventReader events,
       ClusterViewReader views,
       PastSampleReader sampleReader,
       ChartService chartService,
-      Supplier<List<Region>> regions,
+      Inventory inventory,
       HistoryQueryLimiter queryLimiter,
-      String localInstance,
+      @Setting.Value(Setting.INSTANCE) String localInstance,
       Time time) {
     this.events = events;
     this.views = views;
     this.sampleReader = sampleReader;
     this.chartService = chartService;
-    this.regions = regions;
+    this.inventory = inventory;
     this.queryLimiter = queryLimiter;
     this.localInstance = localInstance;
     this.time = time;
@@ -82,7 +87,7 @@ public final class JdbcPointInTimeService implements PointInTimeService {
           instant,
           clustersAt(null, instant),
           PastRegions.before(
-              toDomainEvents(views.eventsSince(PastRegions.types(), instant)), regions.get()),
+              toDomainEvents(views.eventsSince(PastRegions.types(), instant)), inventory.regions()),
           incidentsAt(instant),
           toDomainEvents(events.until(instant, MAX_EVENTS)));
     } catch (SQLException e) {
@@ -102,11 +107,8 @@ public final class JdbcPointInTimeService implements PointInTimeService {
 
   @Override
   public Optional<ClusterPlayback> playback(String name, Instant from, Instant to) {
-    return queryLimiter.with(() -> loadPlayback(DomainEvent.viewStream(name), from, to));
-  }
-
-  private Optional<ClusterPlayback> loadPlayback(String stream, Instant from, Instant to) {
-    try {
+    String stream = DomainEvent.viewStream(name);
+    return queryLimiter.with(() -> {
       Instant now = time.now();
       Instant end = to.isAfter(now) ? now : to;
       requireWithinHistory(from, end);
@@ -114,9 +116,7 @@ public final class JdbcPointInTimeService implements PointInTimeService {
       return instanceName.isEmpty()
           ? Optional.empty()
           : Optional.of(buildPlayback(stream, instanceName.get(), from, end));
-    } catch (SQLException e) {
-      throw new HistoryUnavailableException(e);
-    }
+    });
   }
 
   /**
@@ -191,11 +191,11 @@ public final class JdbcPointInTimeService implements PointInTimeService {
   /** As far as each had come by then. */
   private List<Incident> incidentsAt(Instant instant) throws SQLException {
     UUID upperBoundId = EventReader.firstId(instant.plusMillis(1));
-    IncidentEventCache incidentCache = new IncidentEventCache(MAX_INCIDENTS);
-    toDomainEvents(events.ofIncidentsBefore(upperBoundId, MAX_INCIDENTS)).stream()
-        .filter(event -> !event.at().isAfter(instant))
-        .forEach(incidentCache::add);
-    return incidentCache.newestFirst();
+    List<DomainEvent> pastEvents =
+        toDomainEvents(events.ofIncidentsBefore(upperBoundId, MAX_INCIDENTS)).stream()
+            .filter(event -> !event.at().isAfter(instant))
+            .toList();
+    return IncidentEventCache.incidentsOf(pastEvents, MAX_INCIDENTS);
   }
 
   private void requireWithinHistory(Instant from, Instant to) throws SQLException {
@@ -208,9 +208,5 @@ public final class JdbcPointInTimeService implements PointInTimeService {
       throw new TimeOutOfRangeException(
           "is before the stored history, which begins at " + historyStart);
     }
-  }
-
-  private static List<DomainEvent> toDomainEvents(List<StoredEvent> events) {
-    return events.stream().map(event -> event.content().toDomainEvent()).toList();
   }
 }

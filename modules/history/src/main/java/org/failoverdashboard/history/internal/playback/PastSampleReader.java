@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.playback;
 
+import jakarta.inject.Inject;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.history.api.charts.SampleResolution;
 import org.failoverdashboard.history.api.playback.PastCluster;
@@ -24,6 +26,7 @@ import org.failoverdashboard.history.domain.playback.PointInTimeProjection.Serie
 import org.jspecify.annotations.Nullable;
 
 /** Reads node metrics at a past time, at the finest resolution still retained. */
+@SingletonBean
 public final class PastSampleReader {
   private static final String RAW_SQL =
       """
@@ -56,6 +59,7 @@ public final class PastSampleReader {
   private final DataSource controlDatabase;
   private final SampleRetentionPolicy retentionPolicy;
 
+  @Inject
   public PastSampleReader(DataSource controlDatabase, SampleRetentionPolicy retentionPolicy) {
     this.controlDatabase = controlDatabase;
     this.retentionPolicy = retentionPolicy;

@@ -4,13 +4,10 @@ import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,11 +15,11 @@ import javax.sql.DataSource;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.history.domain.events.HashChain.Link;
 import org.failoverdashboard.history.domain.events.PurgedEvents;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.playback.InventoryProjection;
@@ -48,10 +45,18 @@ public final class EventRetention {
   /** Of a backlog the rest goes the next time. */
   private static final int MAX_BATCHES = 20;
 
-  private record Gone(Instant before, List<PurgedEvents> retired) {}
+  private static final String CHANGES_SQL =
+      EventReader.SELECT_SQL
+          + "where stream = ? and version <= ? and type = any (?::text[]) order by version";
+
+  private static final String SNAPSHOT_SQL =
+      EventReader.SELECT_SQL
+          + "where type = ? and payload->>'stream' = ? order by position desc limit 1";
+
+  private record ExpiredStream(Instant before, PurgedEvents events) {}
 
   private final DataSource controlDatabase;
-  private final StateReader stateReader;
+  private final EventReader reader;
   private final Actor actor;
   private final IdGenerator idGenerator;
   private final Time time;
@@ -66,7 +71,7 @@ public final class EventRetention {
       IdGenerator idGenerator,
       Time time) {
     this.controlDatabase = controlDatabase;
-    this.stateReader = new StateReader(controlDatabase);
+    this.reader = new EventReader(controlDatabase);
     this.actor = Actor.observer(instanceName);
     this.idGenerator = idGenerator;
     this.time = time;
@@ -76,7 +81,7 @@ public final class EventRetention {
   public long purge() throws SQLException {
     long events = 0;
     for (int batch = 0; batch < MAX_BATCHES; batch++) {
-      long purgedCount = purgeBatch();
+      long purgedCount = Transactions.call(controlDatabase, this::purgeBatch);
       if (purgedCount == 0) {
         break;
       }
@@ -88,89 +93,55 @@ public final class EventRetention {
     return events;
   }
 
-  private long purgeBatch() throws SQLException {
-    return Transactions.call(
-        controlDatabase,
-        connection -> {
-          Gone gone = deleteExpired(connection);
-          if (!gone.retired().isEmpty()) {
-            EventAppender.appendTo(connection, toEvents(gone));
-          }
-          return gone.retired().stream().mapToLong(PurgedEvents::events).sum();
-        });
+  private long purgeBatch(Connection connection) throws SQLException {
+    String sql = "select * from retire_events(?)";
+    List<ExpiredStream> expired =
+        Sql.list(connection, sql, EventRetention::toExpiredStream, BATCH_SIZE);
+    List<PurgedEvents> streams = expired.stream().map(ExpiredStream::events).toList();
+    if (!streams.isEmpty()) {
+      EventAppender.appendTo(connection, toEvents(expired.getLast().before(), streams));
+    }
+    return streams.stream().mapToLong(PurgedEvents::events).sum();
   }
 
-  private List<DomainEvent> toEvents(Gone gone) throws SQLException {
+  private List<DomainEvent> toEvents(Instant before, List<PurgedEvents> streams)
+      throws SQLException {
     List<DomainEvent> events = new ArrayList<>();
-    for (PurgedEvents purged : gone.retired()) {
+    for (PurgedEvents purged : streams) {
       // By another connection, which sees what this transaction deleted until it is committed.
-      stateReader
-          .snapshotAt(purged.stream(), purged.end().version())
+      snapshotAt(purged.stream(), purged.end().version())
           .ifPresent(
               snapshot -> events.add(snapshot.toEvent(idGenerator.next(), time.now(), actor)));
     }
-    events.add(
-        PurgedEvents.toEvent(idGenerator.next(), time.now(), actor, gone.before(), gone.retired()));
+    events.add(PurgedEvents.toEvent(idGenerator.next(), time.now(), actor, before, streams));
     return events;
   }
 
-  private static Gone deleteExpired(Connection connection) throws SQLException {
-    Instant before = Instant.MIN;
-    List<PurgedEvents> purged = new ArrayList<>();
-    try (PreparedStatement statement =
-        connection.prepareStatement("select * from retire_events(?)")) {
-      statement.setInt(1, BATCH_SIZE);
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          before = rows.getObject("before", OffsetDateTime.class).toInstant();
-          purged.add(
-              new PurgedEvents(
-                  rows.getString("stream"),
-                  new Link(
-                      rows.getLong("version"), HexFormat.of().formatHex(rows.getBytes("hash"))),
-                  rows.getLong("events")));
-        }
-      }
-    }
-    return new Gone(before, purged);
+  private static ExpiredStream toExpiredStream(ResultSet row) throws SQLException {
+    return new ExpiredStream(
+        Sql.instant(row, "before"),
+        new PurgedEvents(row.getString("stream"), EventReader.link(row), row.getLong("events")));
   }
 
-  /** Reads what a region or a cluster was by some version of its stream. */
-  private static final class StateReader {
-    private static final String CHANGES_SQL =
-        EventReader.SELECT_SQL
-            + "where stream = ? and version <= ? and type = any (?::text[]) order by version";
-
-    private static final String SNAPSHOT_SQL =
-        EventReader.SELECT_SQL
-            + "where type = ? and payload->>'stream' = ? order by position desc limit 1";
-
-    private final EventReader reader;
-
-    StateReader(DataSource controlDatabase) {
-      this.reader = new EventReader(controlDatabase);
+  /** Empty when no event up to that version, of those that are there, changed anything. */
+  private Optional<RetentionSnapshot> snapshotAt(String stream, long version) throws SQLException {
+    String[] types = InventoryProjection.types().toArray(String[]::new);
+    List<StoredEvent> changes = reader.read(CHANGES_SQL, stream, version, types);
+    if (changes.isEmpty()) {
+      return Optional.empty();
     }
-
-    /** Empty when no event up to that version, of those that are there, changed anything. */
-    Optional<RetentionSnapshot> snapshotAt(String stream, long version) throws SQLException {
-      String[] types = InventoryProjection.types().toArray(String[]::new);
-      List<StoredEvent> changes = reader.read(CHANGES_SQL, stream, version, types);
-      if (changes.isEmpty()) {
-        return Optional.empty();
-      }
-      Map<String, Object> state = lastSnapshotState(stream);
-      for (StoredEvent change : changes) {
-        state = InventoryProjection.after(state, change.content().toDomainEvent());
-      }
-      return Optional.of(new RetentionSnapshot(stream, state));
+    Map<String, Object> state = lastSnapshotState(stream);
+    for (StoredEvent change : changes) {
+      state = InventoryProjection.after(state, change.content().toDomainEvent());
     }
+    return Optional.of(new RetentionSnapshot(stream, state));
+  }
 
-    private @Nullable Map<String, Object> lastSnapshotState(String stream) throws SQLException {
-      return reader.read(SNAPSHOT_SQL, RetentionSnapshot.TYPE, stream).stream()
-          .flatMap(event -> RetentionSnapshot.of(event.content().toDomainEvent()).stream())
-          .map(RetentionSnapshot::state)
-          .findFirst()
-          .orElse(null);
-    }
+  private @Nullable Map<String, Object> lastSnapshotState(String stream) throws SQLException {
+    return reader.read(SNAPSHOT_SQL, RetentionSnapshot.TYPE, stream).stream()
+        .flatMap(event -> RetentionSnapshot.of(event.content().toDomainEvent()).stream())
+        .map(RetentionSnapshot::state)
+        .findFirst()
+        .orElse(null);
   }
 }

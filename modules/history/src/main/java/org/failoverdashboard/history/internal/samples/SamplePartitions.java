@@ -4,8 +4,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
 import java.util.List;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.postgres.Sql;
@@ -52,9 +50,5 @@ public final class SamplePartitions {
         ? "select 1"
         : "select make_sample_partitions('sample', least('%s'::timestamptz, '%s'), greatest('%s'::timestamptz, '%s'))"
             .formatted(first, last, first, last);
-  }
-
-  public static OffsetDateTime utc(Instant instant) {
-    return OffsetDateTime.ofInstant(instant, ZoneOffset.UTC);
   }
 }

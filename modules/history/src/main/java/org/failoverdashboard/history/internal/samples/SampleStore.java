@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.samples;
 
+import jakarta.inject.Inject;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,8 +18,10 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.Transactions;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.monitoring.api.views.LagStages;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -31,6 +34,7 @@ import org.postgresql.PGConnection;
  * <p>The same transaction marks their minutes and hours for rollup, so late samples are also
  * aggregated.
  */
+@SingletonBean
 public final class SampleStore {
   private static final String MARK_DUE_SQL =
       """
@@ -47,7 +51,9 @@ public final class SampleStore {
   private final String instanceName;
   private final Map<NodeId, Integer> seriesIds = new HashMap<>();
 
-  public SampleStore(DataSource controlDatabase, String instanceName) {
+  @Inject
+  public SampleStore(
+      DataSource controlDatabase, @Setting.Value(Setting.INSTANCE) String instanceName) {
     this.controlDatabase = controlDatabase;
     this.instanceName = instanceName;
   }

@@ -1,11 +1,13 @@
 package org.failoverdashboard.history.internal.samples;
 
+import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.charts.NodeSample;
@@ -17,6 +19,7 @@ import org.failoverdashboard.history.api.charts.SampleBacklog;
  * <p>A batch is taken only after the previous one is stored or journaled. Retried and journaled
  * batches skip existing rows, so each sample is written once.
  */
+@SingletonBean
 public final class SampleWriter implements Runnable, SampleBacklog {
   private static final Logger LOG = System.getLogger(SampleWriter.class.getName());
 
@@ -41,6 +44,7 @@ public final class SampleWriter implements Runnable, SampleBacklog {
   private volatile boolean storeAvailable;
   private volatile boolean stopping;
 
+  @Inject
   public SampleWriter(
       SampleQueue queue,
       SampleStore store,
@@ -117,9 +121,7 @@ public final class SampleWriter implements Runnable, SampleBacklog {
       completeBatch();
       storeAvailable = true;
       return true;
-    } catch (SQLException e) {
-      recordFailure(e);
-    } catch (RuntimeException e) {
+    } catch (SQLException | RuntimeException e) {
       // Nothing may end the only writer.
       recordFailure(e);
     }
