@@ -2,7 +2,6 @@ package org.failoverdashboard.alerting.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +23,8 @@ public record AlertRoute(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer escalateMinutes,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> escalateTo) {
   public AlertRoute {
-    channels = withoutNulls(channels);
-    escalateTo = withoutNulls(escalateTo);
+    channels = AlertScope.withoutNulls(channels);
+    escalateTo = AlertScope.withoutNulls(escalateTo);
   }
 
   /** Creates a route without escalation. */
@@ -35,10 +34,6 @@ public record AlertRoute(
       boolean continueMatching,
       @Nullable Integer repeatMinutes) {
     this(scope, channels, continueMatching, repeatMinutes, null, List.of());
-  }
-
-  private static List<String> withoutNulls(@Nullable List<String> values) {
-    return values == null ? List.of() : values.stream().filter(Objects::nonNull).toList();
   }
 
   public boolean covers(Alert alert) {

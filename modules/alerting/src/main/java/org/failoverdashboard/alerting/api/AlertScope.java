@@ -46,8 +46,8 @@ public record AlertScope(
     subjects = withoutNulls(subjects);
   }
 
-  /** An omitted list matches everything. */
-  private static List<String> withoutNulls(@Nullable List<String> values) {
+  /** An omitted list counts as empty. */
+  static List<String> withoutNulls(@Nullable List<String> values) {
     return values == null ? List.of() : values.stream().filter(Objects::nonNull).toList();
   }
 

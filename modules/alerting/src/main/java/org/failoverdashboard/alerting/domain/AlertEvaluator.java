@@ -162,12 +162,7 @@ public final class AlertEvaluator {
      * @param holder the assignee of the related incident, or null
      */
     record Opened(AlertRule kind, AlertMatch hit, @Nullable Assignee holder)
-        implements AlertChange {
-      /** Opens an unacknowledged alert. */
-      public Opened(AlertRule kind, AlertMatch match) {
-        this(kind, match, null);
-      }
-    }
+        implements AlertChange {}
 
     /** The related incident was assigned, which acknowledges the alert. */
     record IncidentAssigned(Alert alert, Assignee holder) implements AlertChange {}

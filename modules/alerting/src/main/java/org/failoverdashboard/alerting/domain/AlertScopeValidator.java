@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class AlertScopeValidator {
   private static final int MAX_MINUTES = 7 * 24 * 60;
 
+  private static final String NOT_A_CHANNEL = "is not a channel; create it first";
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_:.-]{1,100}");
 
   /** Such as {@code observer two}. */
@@ -44,16 +45,16 @@ public final class AlertScopeValidator {
         continue;
       }
       violations.addAll(validateScope(path + ".matching.", route.matching()));
-      route.channels().stream()
-          .filter(channel -> !channels.contains(channel))
-          .map(channel ->
-              new Violation(path + ".channels", channel + " is not a channel; create it first"))
+      validateAllowedValues(path + ".channels", route.channels(), channels, NOT_A_CHANNEL)
           .forEach(violations::add);
-      violations.addAll(validateEscalation(path, route, channels));
-      Integer repeatMinutes = route.repeatMinutes();
-      if (repeatMinutes != null && (repeatMinutes < 1 || repeatMinutes > MAX_MINUTES)) {
-        violations.add(new Violation(path + ".repeat_minutes", "must be 1 to " + MAX_MINUTES));
+      validateMinutes(path + ".escalate_minutes", route.escalateMinutes(), violations);
+      if ((route.escalateMinutes() == null) != route.escalateTo().isEmpty()) {
+        violations.add(
+            new Violation(path + ".escalate_to", "must be set together with escalate_minutes"));
       }
+      validateAllowedValues(path + ".escalate_to", route.escalateTo(), channels, NOT_A_CHANNEL)
+          .forEach(violations::add);
+      validateMinutes(path + ".repeat_minutes", route.repeatMinutes(), violations);
       validatedRoutes.add(route);
     }
     InvalidInputException.throwIfAny(violations);
@@ -67,23 +68,11 @@ public final class AlertScopeValidator {
         .collect(Collectors.toSet());
   }
 
-  private static List<Violation> validateEscalation(
-      String path, AlertRoute route, Set<String> channels) {
-    List<Violation> violations = new ArrayList<>();
-    Integer minutes = route.escalateMinutes();
+  private static void validateMinutes(
+      String field, @Nullable Integer minutes, List<Violation> violations) {
     if (minutes != null && (minutes < 1 || minutes > MAX_MINUTES)) {
-      violations.add(new Violation(path + ".escalate_minutes", "must be 1 to " + MAX_MINUTES));
+      violations.add(new Violation(field, "must be 1 to " + MAX_MINUTES));
     }
-    if ((minutes == null) != route.escalateTo().isEmpty()) {
-      violations.add(
-          new Violation(path + ".escalate_to", "must be set together with escalate_minutes"));
-    }
-    route.escalateTo().stream()
-        .filter(channel -> !channels.contains(channel))
-        .map(channel ->
-            new Violation(path + ".escalate_to", channel + " is not a channel; create it first"))
-        .forEach(violations::add);
-    return violations;
   }
 
   /** Returns the alert rule with a user-supplied id. */

@@ -34,22 +34,6 @@ public record ClusterAlertFacts(
     @Nullable Duration commit,
     List<Incident> unreviewedLosses) {
 
-  /** Creates the state of a cluster without unreviewed data loss. */
-  public ClusterAlertFacts(
-      ClusterView view,
-      @Nullable Readiness readiness,
-      List<Incident> incidents,
-      @Nullable LatencyBaseline baseline,
-      @Nullable Duration commitLatency) {
-    this(view, readiness, incidents, baseline, commitLatency, List.of());
-  }
-
-  /** Creates the state without latency data. */
-  public ClusterAlertFacts(
-      ClusterView view, @Nullable Readiness readiness, List<Incident> incidents) {
-    this(view, readiness, incidents, null, null);
-  }
-
   public ClusterAlertFacts {
     incidents = List.copyOf(incidents);
     unreviewedLosses = List.copyOf(unreviewedLosses);

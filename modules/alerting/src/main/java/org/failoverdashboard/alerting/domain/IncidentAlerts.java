@@ -116,14 +116,11 @@ public final class IncidentAlerts {
               "Check the incident report for the cause and any data loss. Rejoin the"
                   + " former primary as a standby if it does not rejoin automatically.",
               matchIncidents(
-                  incident -> incident.rtoMs() != null, IncidentAlerts::failoverSummary)));
+                  _ -> true,
+                  incident -> incident.rtoMs() != null,
+                  IncidentAlerts::failoverSummary)));
 
   private IncidentAlerts() {}
-
-  private static Function<AlertFacts, Stream<AlertMatch>> matchIncidents(
-      Predicate<Incident> incidentFilter, Function<Incident, String> summarizer) {
-    return matchIncidents(cluster -> true, incidentFilter, summarizer);
-  }
 
   /** Split brain also blocks an incident, but clients can write, and it has its own alert. */
   private static boolean hasTwoPrimaries(ClusterAlertFacts cluster) {

@@ -46,7 +46,7 @@ public record NotificationFormatter(String root) {
     return switch (target.type()) {
       case ALERTMANAGER ->
           latestPerLabelSet(notification).stream()
-              .map(alert -> toAlertmanagerAlert(alert, now))
+              .map(alert -> toAlertmanagerAlert(alert, now.plus(ALERT_TTL).toString()))
               .toList();
       case PAGERDUTY -> buildPagerDutyEvent(notification, target.secret());
       case SLACK -> buildSlackMessage(notification);
@@ -102,34 +102,28 @@ public record NotificationFormatter(String root) {
   }
 
   /** Formats an alert for Alertmanager, which deduplicates by labels across instances. */
-  private Map<String, Object> toAlertmanagerAlert(Alert alert, Instant now) {
+  private Map<String, Object> toAlertmanagerAlert(Alert alert, String openUntil) {
     Map<String, Object> payload = new LinkedHashMap<>();
     payload.put("labels", labels(alert));
     payload.put("annotations", annotations(alert));
     payload.put("startsAt", alert.openedAt().toString());
     Instant end = alert.resolvedAt();
-    payload.put("endsAt", (end == null ? now.plus(ALERT_TTL) : end).toString());
+    payload.put("endsAt", end == null ? openUntil : end.toString());
     payload.put("generatorURL", generatorUrl(alert));
     return payload;
   }
 
+  private Map<String, Object> toWebhookAlert(Alert alert) {
+    Map<String, Object> entry = new LinkedHashMap<>();
+    entry.put("status", status(!alert.isOpen()));
+    entry.putAll(toAlertmanagerAlert(alert, ZERO_TIMESTAMP));
+    entry.put("fingerprint", alert.id().toString());
+    return entry;
+  }
+
   private Map<String, Object> buildWebhookBody(Notification notification, String channel) {
     List<Map<String, Object>> alerts =
-        notification.alerts().stream()
-            .map(alert -> {
-              Map<String, Object> entry = new LinkedHashMap<>();
-              entry.put("status", status(!alert.isOpen()));
-              entry.put("labels", labels(alert));
-              entry.put("annotations", annotations(alert));
-              entry.put("startsAt", alert.openedAt().toString());
-              entry.put(
-                  "endsAt",
-                  alert.resolvedAt() == null ? ZERO_TIMESTAMP : alert.resolvedAt().toString());
-              entry.put("generatorURL", generatorUrl(alert));
-              entry.put("fingerprint", alert.id().toString());
-              return entry;
-            })
-            .toList();
+        notification.alerts().stream().map(this::toWebhookAlert).toList();
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("version", "4");
     body.put("groupKey", notification.id().toString());

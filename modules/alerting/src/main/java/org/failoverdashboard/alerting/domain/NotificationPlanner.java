@@ -92,11 +92,6 @@ public record NotificationPlanner(
         suspension == null ? "" : suspension.reason());
   }
 
-  /** Returns the due notifications for a channel that has rejected none. */
-  public List<Notification> due(NotificationChannel channel) {
-    return due(channel, Map.of());
-  }
-
   /**
    * @param rejectedAlerts maps rejected alerts to their notification ids; they are sent separately
    *     so that they do not block other alerts
@@ -235,21 +230,19 @@ public record NotificationPlanner(
 
   /** Sends Alertmanager the full set of alerts, on every change and periodically. */
   private List<Notification> planFullSync(NotificationChannel channel, List<Alert> allAlerts) {
-    boolean due =
-        allAlerts.stream()
-            .anyMatch(alert -> {
-              Instant last =
-                  alert.deliveryTo(channel.name()).map(Alert.DeliveryRecord::lastAt).orElse(null);
-              return last == null
-                  || !last.plus(RESEND_INTERVAL).isAfter(now)
-                  || (alert.resolvedAt() != null && alert.resolvedAt().isAfter(last));
-            });
-    return due
-        ? new ArrayList<>(
-            List.of(
-                new Notification(
-                    deriveNotificationId(channel, allAlerts), Occasion.STILL_OPEN, allAlerts)))
-        : new ArrayList<>();
+    List<Notification> dueNotifications = new ArrayList<>();
+    if (allAlerts.stream().anyMatch(alert -> isResendDue(alert, channel))) {
+      UUID id = deriveNotificationId(channel, allAlerts);
+      dueNotifications.add(new Notification(id, Occasion.STILL_OPEN, allAlerts));
+    }
+    return dueNotifications;
+  }
+
+  private boolean isResendDue(Alert alert, NotificationChannel channel) {
+    Instant last = alert.deliveryTo(channel.name()).map(Alert.DeliveryRecord::lastAt).orElse(null);
+    return last == null
+        || !last.plus(RESEND_INTERVAL).isAfter(now)
+        || (alert.resolvedAt() != null && alert.resolvedAt().isAfter(last));
   }
 
   /** Returns the delivered alerts whose resolution has not been sent, by notification id. */

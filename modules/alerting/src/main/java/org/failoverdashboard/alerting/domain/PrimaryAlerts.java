@@ -61,10 +61,7 @@ final class PrimaryAlerts {
               "a primary was started with an empty or outdated data directory",
               "a standby is promoted, or the primary returns with its data",
               "Clients are not routed to it. Attach the right volume, or fail over. If you restored it on purpose, put its standbys in maintenance and rebuild them.",
-              matchClusters(cluster ->
-                  Optional.of(cluster)
-                      .filter(it -> it.view().primaryLacksData())
-                      .map(ClusterAlertFacts::diagnosisMatch))),
+              matchDiagnosis(it -> it.view().primaryLacksData())),
           new AlertRule(
               "not-monitored",
               CRITICAL,
@@ -72,11 +69,8 @@ final class PrimaryAlerts {
               "there is no current probe result for a cluster's primary",
               "the primary is probed again",
               "No failover can start. Check that the nodes are reachable, and look for monitoring errors in the log of this instance.",
-              matchClusters(cluster ->
-                  Optional.of(cluster)
-                      .filter(it ->
-                          it.diagnosis() == Diagnosis.Kind.UNKNOWN && !it.view().nodes().isEmpty())
-                      .map(ClusterAlertFacts::diagnosisMatch))),
+              matchDiagnosis(
+                  it -> it.diagnosis() == Diagnosis.Kind.UNKNOWN && !it.view().nodes().isEmpty())),
           new AlertRule(
               NO_PRIMARY,
               CRITICAL,
@@ -87,7 +81,7 @@ final class PrimaryAlerts {
                   + " may be starting, out of connections, or rejecting the monitoring user."
                   + " If no standby responds either, the failure cannot be confirmed and no"
                   + " automatic failover starts. Restore the primary or a standby.",
-              matchDiagnosis(UNUSABLE_DIAGNOSES::contains)),
+              matchDiagnosis(it -> UNUSABLE_DIAGNOSES.contains(it.diagnosis()))),
           new AlertRule(
               "two-primaries",
               CRITICAL,
@@ -97,7 +91,7 @@ final class PrimaryAlerts {
               "Data can diverge. Block client access to one node and select the correct"
                   + " primary on the cluster page. Recover rows written to the other node"
                   + " manually.",
-              matchDiagnosis(Diagnosis.Kind.TWO_PRIMARIES::equals)),
+              matchDiagnosis(it -> it.diagnosis() == Diagnosis.Kind.TWO_PRIMARIES)),
           new AlertRule(
               WRITES_STALLED,
               CRITICAL,
@@ -107,7 +101,7 @@ final class PrimaryAlerts {
               "Clients cannot commit. If commits are waiting for a synchronous standby,"
                   + " restore it or remove it from synchronous_standby_names. Otherwise check"
                   + " the primary's disk.",
-              matchDiagnosis(STALL_DIAGNOSES::contains)),
+              matchDiagnosis(it -> STALL_DIAGNOSES.contains(it.diagnosis()))),
           new AlertRule(
               SLOW,
               WARNING,
@@ -142,11 +136,9 @@ final class PrimaryAlerts {
   private PrimaryAlerts() {}
 
   private static Function<AlertFacts, Stream<AlertMatch>> matchDiagnosis(
-      Predicate<Diagnosis.Kind> kinds) {
-    return matchClusters(cluster ->
-        Optional.of(cluster)
-            .filter(it -> kinds.test(it.diagnosis()))
-            .map(ClusterAlertFacts::diagnosisMatch));
+      Predicate<ClusterAlertFacts> condition) {
+    return facts ->
+        facts.clusters().stream().filter(condition).map(ClusterAlertFacts::diagnosisMatch);
   }
 
   private static Optional<AlertMatch> matchSlowResponse(ClusterAlertFacts cluster) {

@@ -1,7 +1,5 @@
 package org.failoverdashboard.alerting.internal;
 
-import static java.util.stream.Collectors.toCollection;
-
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -14,7 +12,6 @@ import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertingForm;
 import org.failoverdashboard.alerting.api.AlertingForm.NamedChannel;
 import org.failoverdashboard.alerting.api.ChannelForm;
-import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.domain.AlertScopeValidator;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.common.errors.InvalidInputException;
@@ -179,10 +176,7 @@ final class ChannelImport implements ImportSection {
         violations.addAll(prefixViolations(fieldPrefix(i), e));
       }
     }
-    Set<String> existingNames =
-        rows.findAll(connection).stream()
-            .map(NotificationChannel::name)
-            .collect(toCollection(LinkedHashSet::new));
+    Set<String> existingNames = new LinkedHashSet<>(rows.names(connection));
     List<String> namesToDelete =
         prune && form.channels() != null
             ? existingNames.stream().filter(name -> !declaredNames.contains(name)).toList()

@@ -101,6 +101,11 @@ final class ChannelRows {
                 Sql.instantOrNull(row, "next_try_at")));
   }
 
+  /** Returns the channel names in the order of {@link #findAll}. */
+  List<String> names(Connection connection) throws SQLException {
+    return findAll(connection).stream().map(NotificationChannel::name).toList();
+  }
+
   Optional<NotificationChannel> find(Connection connection, String name) throws SQLException {
     return findAll(connection).stream().filter(channel -> channel.name().equals(name)).findFirst();
   }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -23,12 +24,7 @@ import org.failoverdashboard.common.network.OutboundHttp;
 final class HttpSender {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration MAX_RETRY_AFTER = Duration.ofMinutes(10);
-  private static final int HTTP_REDIRECT = 300;
-  private static final int HTTP_CLIENT_ERROR = 400;
-  private static final int HTTP_PROXY_AUTH_REQUIRED = 407;
-  private static final int HTTP_REQUEST_TIMEOUT = 408;
   private static final int HTTP_TOO_MANY_REQUESTS = 429;
-  private static final int HTTP_SERVER_ERROR = 500;
 
   private final OutboundHttp outbound;
   private final BoundedHttpClient http;
@@ -76,20 +72,20 @@ final class HttpSender {
   private static DeliveryResult toDeliveryResult(HttpResponse<Void> response) {
     int status = response.statusCode();
     String message = "The receiver returned HTTP " + status;
-    if (status < HTTP_REDIRECT) {
+    if (status < HttpURLConnection.HTTP_MULT_CHOICE) {
       return new DeliveryResult.Delivered(message);
     }
-    if (status == HTTP_PROXY_AUTH_REQUIRED) {
+    if (status == HttpURLConnection.HTTP_PROXY_AUTH) {
       return retryLater(
           "The proxy returned HTTP 407. Check the user and password in FAILOVER_ALERTS_PROXY");
     }
     if (status == HTTP_TOO_MANY_REQUESTS
-        || status == HTTP_REQUEST_TIMEOUT
-        || status >= HTTP_SERVER_ERROR) {
+        || status == HttpURLConnection.HTTP_CLIENT_TIMEOUT
+        || status >= HttpURLConnection.HTTP_INTERNAL_ERROR) {
       return new DeliveryResult.RetryLater(message, retryAfter(response));
     }
     return new DeliveryResult.Refused(
-        status < HTTP_CLIENT_ERROR
+        status < HttpURLConnection.HTTP_BAD_REQUEST
             ? message + ". Redirects are not followed; use the final address"
             : message + ". Check the address and the secret");
   }

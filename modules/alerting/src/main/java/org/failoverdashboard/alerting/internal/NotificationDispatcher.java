@@ -220,9 +220,7 @@ final class NotificationDispatcher {
             connection,
             AlertRows.PENDING_CLAUSE,
             now.minus(NotificationPlanner.MAX_DELIVERY_DELAY.multipliedBy(2))),
-        AlertRouter.among(
-            rows.findAll(connection).stream().map(NotificationChannel::name).collect(toSet()),
-            rows.routes(connection)),
+        AlertRouter.among(Set.copyOf(rows.names(connection)), rows.routes(connection)),
         NotificationPlanner.silences(
             rows.silences(connection, now.minus(NotificationPlanner.MAX_DELIVERY_DELAY)),
             inventory.clusters()),

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertSilence;
@@ -244,10 +243,7 @@ final class StoredChannels implements ChannelService {
   @Override
   public List<AlertRoute> replaceRoutes(@Nullable List<@Nullable AlertRoute> routes, Actor actor) {
     return transactions.run(connection -> {
-      Set<String> names =
-          rows.findAll(connection).stream()
-              .map(NotificationChannel::name)
-              .collect(Collectors.toCollection(HashSet::new));
+      Set<String> names = new HashSet<>(rows.names(connection));
       names.addAll(AlertScopeValidator.named(rows.routes(connection)));
       return saveRoutes(connection, AlertScopeValidator.routes(routes, names), actor);
     });
@@ -321,8 +317,7 @@ final class StoredChannels implements ChannelService {
             null,
             List.of());
     return transactions.run(connection -> {
-      List<String> names =
-          rows.findAll(connection).stream().map(NotificationChannel::name).toList();
+      List<String> names = rows.names(connection);
       AlertRouter alertRouter = AlertRouter.among(Set.copyOf(names), rows.routes(connection));
       if (row.id().equals(AlertRules.DATABASE_UNAVAILABLE)) {
         // Routes cannot be read during a control database outage.

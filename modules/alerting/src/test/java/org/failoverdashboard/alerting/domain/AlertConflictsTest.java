@@ -25,7 +25,13 @@ class AlertConflictsTest {
 
     assertThat(
             matchingRuleIds(
-                new ClusterAlertFacts(cluster(Kind.COMMITS_STALLED).view(), readiness, List.of())))
+                new ClusterAlertFacts(
+                    cluster(Kind.COMMITS_STALLED).view(),
+                    readiness,
+                    List.of(),
+                    null,
+                    null,
+                    List.of())))
         .containsExactly("writes-stalled");
   }
 

@@ -128,7 +128,13 @@ class AlertEvaluatorTest {
         Fleets.cluster("orders", Diagnosis.Kind.HEALTHY, PRIMARY, NodeState.STREAMING).view();
     AlertFacts pausedFacts =
         Fleets.facts(
-            new ClusterAlertFacts(Fleets.pausedView(orders), Readiness.NO_FINDINGS, List.of()));
+            new ClusterAlertFacts(
+                Fleets.pausedView(orders),
+                Readiness.NO_FINDINGS,
+                List.of(),
+                null,
+                null,
+                List.of()));
 
     assertThat(resolvedAlerts(evaluator, pausedFacts, openAlert, 0)).isEmpty();
     assertThat(resolvedAlerts(evaluator, pausedFacts, openAlert, 300)).isEmpty();
@@ -302,7 +308,8 @@ class AlertEvaluatorTest {
   private static AlertFacts factsWithReadiness(@Nullable Readiness readiness) {
     ClusterAlertFacts orders =
         Fleets.cluster("orders", Diagnosis.Kind.HEALTHY, NodeState.PRIMARY, NodeState.STREAMING);
-    return Fleets.facts(new ClusterAlertFacts(orders.view(), readiness, List.of()));
+    return Fleets.facts(
+        new ClusterAlertFacts(orders.view(), readiness, List.of(), null, null, List.of()));
   }
 
   private static List<AlertChange> evaluateChanges(

@@ -132,7 +132,10 @@ class AlertRulesTest {
                 new ClusterAlertFacts(
                     deadCluster.view(),
                     new Readiness(Fleets.START_TIME, 0, null, true, List.of()),
-                    List.of(incident("orders", Incident.State.BLOCKED, null, BLOCKED)))),
+                    List.of(incident("orders", Incident.State.BLOCKED, null, BLOCKED)),
+                    null,
+                    null,
+                    List.of())),
             Map.of(
                 "orders/not-replaced",
                 "Primary orders-1 has failed and the external failover manager has not promoted a standby")),
@@ -263,7 +266,12 @@ class AlertRulesTest {
             facts(
                 withFindings(
                     new ClusterAlertFacts(
-                        Fleets.pausedView(HEALTHY_CLUSTER.view()), null, List.of()),
+                        Fleets.pausedView(HEALTHY_CLUSTER.view()),
+                        null,
+                        List.of(),
+                        null,
+                        null,
+                        List.of()),
                     finding("paused", Severity.FORBIDS_BOTH, null))),
             Map.of("orders/paused", "Automatic failover is paused")),
         new Case(
@@ -498,6 +506,9 @@ class AlertRulesTest {
     return new ClusterAlertFacts(
         cluster.view(),
         new Readiness(Fleets.START_TIME, 0, "orders-1", false, List.of(findings)),
+        List.of(),
+        null,
+        null,
         List.of());
   }
 
@@ -578,7 +589,8 @@ class AlertRulesTest {
             null,
             List.of(),
             new LatencyBaseline(Duration.ofMillis(baselineMs), null),
-            Duration.ofMillis(400));
+            Duration.ofMillis(400),
+            List.of());
 
     assertThat(AlertScopeValidator.kind("slower-than-usual").hits().apply(facts(facts)).toList())
         .hasSize(alertExpected ? 1 : 0);
@@ -600,7 +612,8 @@ class AlertRulesTest {
             null,
             List.of(),
             new LatencyBaseline(Duration.ofSeconds(1), Duration.ofMillis(baselineMs)),
-            now == null ? null : Duration.ofMillis(now));
+            now == null ? null : Duration.ofMillis(now),
+            List.of());
 
     assertThat(
             AlertScopeValidator.kind("slower-than-usual")
@@ -625,7 +638,7 @@ class AlertRulesTest {
       Diagnosis.Kind kind, long commitMs, int stalledSeconds, boolean alertExpected) {
     ClusterView view = clusterDiagnosedSince(Fleets.START_TIME.minusSeconds(stalledSeconds), kind);
     ClusterAlertFacts facts =
-        new ClusterAlertFacts(view, null, List.of(), null, Duration.ofMillis(commitMs));
+        new ClusterAlertFacts(view, null, List.of(), null, Duration.ofMillis(commitMs), List.of());
 
     assertThat(
             AlertScopeValidator.kind("slow-commits")

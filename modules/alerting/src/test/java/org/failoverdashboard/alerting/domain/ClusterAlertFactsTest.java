@@ -30,7 +30,10 @@ class ClusterAlertFactsTest {
             healthyView.nodes(),
             Fleets.START_TIME);
 
-    assertThat(new ClusterAlertFacts(stalledView, null, List.of()).diagnosisMatch().summary())
+    assertThat(
+            new ClusterAlertFacts(stalledView, null, List.of(), null, null, List.of())
+                .diagnosisMatch()
+                .summary())
         .isEqualTo(summary);
   }
 }

@@ -65,6 +65,9 @@ public final class Fleets {
             List.of(nodes),
             START_TIME),
         null,
+        List.of(),
+        null,
+        null,
         List.of());
   }
 
@@ -74,7 +77,8 @@ public final class Fleets {
   }
 
   static ClusterAlertFacts withIncidents(ClusterAlertFacts cluster, Incident... incidents) {
-    return new ClusterAlertFacts(cluster.view(), cluster.readiness(), List.of(incidents));
+    return new ClusterAlertFacts(
+        cluster.view(), cluster.readiness(), List.of(incidents), null, null, List.of());
   }
 
   static NodeView node(

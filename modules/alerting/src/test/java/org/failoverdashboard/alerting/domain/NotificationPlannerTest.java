@@ -9,6 +9,7 @@ import static org.failoverdashboard.alerting.domain.Fleets.alert;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -449,7 +450,7 @@ class NotificationPlannerTest {
             silences,
             suspectRegions,
             now)
-        .due(channel());
+        .due(channel(), Map.of());
   }
 
   private NotificationChannel channel() {

@@ -124,7 +124,7 @@ class SlotAlertsTest {
     return Fleets.facts(
         Fleets.START_TIME.plusSeconds(seconds),
         Set.of(),
-        new ClusterAlertFacts(view, readiness, List.of()));
+        new ClusterAlertFacts(view, readiness, List.of(), null, null, List.of()));
   }
 
   private static NodeView node(int number, NodeState state, Lsn position) {

@@ -77,7 +77,8 @@ class AlertMonitorTest {
     for (int hour = 0; hour < 2; hour++) {
       assertThat(monitor.collectFacts(List.of()).clusters())
           .containsExactly(
-              new ClusterAlertFacts(orders, null, List.of(), latencyBaseline, commitTime));
+              new ClusterAlertFacts(
+                  orders, null, List.of(), latencyBaseline, commitTime, List.of()));
       time.pass(Duration.ofHours(1));
     }
   }

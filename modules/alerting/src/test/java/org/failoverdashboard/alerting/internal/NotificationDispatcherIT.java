@@ -675,7 +675,7 @@ class NotificationDispatcherIT {
     alerts.applyChanges(
         AlertRules.RULES.stream()
             .filter(kind -> List.of(kinds).contains(kind.id()))
-            .<AlertChange>map(kind -> new AlertChange.Opened(kind, alertMatch))
+            .<AlertChange>map(kind -> new AlertChange.Opened(kind, alertMatch, null))
             .toList(),
         ANN);
     control.execute("update alert set opened_at = opened_at - interval '1 min'");

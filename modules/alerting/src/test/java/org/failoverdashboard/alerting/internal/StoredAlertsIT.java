@@ -44,7 +44,8 @@ class StoredAlertsIT {
   private static final AlertChange LAG_OPENED =
       new AlertChange.Opened(
           AlertRules.RULES.stream().filter(it -> it.id().equals("lag")).findFirst().orElseThrow(),
-          new AlertMatch("orders", "orders", "eu-west-1", List.of("team:shop"), "7 min behind"));
+          new AlertMatch("orders", "orders", "eu-west-1", List.of("team:shop"), "7 min behind"),
+          null);
 
   private final SystemTime time = new SystemTime();
   private final IdGenerator idGenerator = new UuidV7(time, new SecureRandom());

@@ -17,8 +17,8 @@ import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.domain.events.EventContent;
-import org.failoverdashboard.history.domain.events.HashChain;
 import org.failoverdashboard.history.domain.events.HashChain.Break;
+import org.failoverdashboard.history.domain.events.HashChains;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.internal.events.EventStorePoller;
 import org.junit.jupiter.api.Test;
@@ -42,7 +42,7 @@ class EventStoreIT extends StoredHistory {
     StoredEvent stored = readAllEvents().getFirst();
     assertThat(stored.content().toDomainEvent()).isEqualTo(content.toDomainEvent());
     assertThat(stored.version()).isEqualTo(1);
-    assertThat(HashChain.firstBreak(readAllEvents())).isEmpty();
+    assertThat(HashChains.firstBreak(readAllEvents())).isEmpty();
   }
 
   @Test
@@ -66,7 +66,7 @@ class EventStoreIT extends StoredHistory {
     assertThat(readAllEvents())
         .extracting(event -> event.content().id())
         .containsExactly(first.id(), second.id());
-    assertThat(HashChain.firstBreak(readAllEvents())).isEmpty();
+    assertThat(HashChains.firstBreak(readAllEvents())).isEmpty();
   }
 
   @Test
@@ -85,7 +85,7 @@ class EventStoreIT extends StoredHistory {
         .extracting(StoredEvent::version)
         .containsExactlyElementsOf(
             LongStream.rangeClosed(1, appenderCount * batchCount).boxed().toList());
-    assertThat(HashChain.firstBreak(readAllEvents())).isEmpty();
+    assertThat(HashChains.firstBreak(readAllEvents())).isEmpty();
   }
 
   @ParameterizedTest
@@ -112,7 +112,7 @@ class EventStoreIT extends StoredHistory {
     controlDatabase.tamper(
         "update event set payload = '{\"number\": 7}' where id = '" + tamperedId + "'");
 
-    Break chainBreak = HashChain.firstBreak(readAllEvents()).orElseThrow();
+    Break chainBreak = HashChains.firstBreak(readAllEvents()).orElseThrow();
     assertThat(chainBreak.event().content().id()).isEqualTo(tamperedId);
     assertThat(chainBreak.reason()).contains(tamperedId.toString());
   }

@@ -19,7 +19,7 @@ import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incident.State;
 import org.failoverdashboard.history.domain.events.EventContent;
-import org.failoverdashboard.history.domain.events.HashChain;
+import org.failoverdashboard.history.domain.events.HashChains;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.internal.events.EventJournal;
 import org.junit.jupiter.api.Test;
@@ -63,7 +63,7 @@ class EventWriterIT extends StoredHistory {
 
     assertThat(storedNumbers())
         .isEqualTo(IntStream.range(0, killCount * eventsPerKill).boxed().toList());
-    assertThat(HashChain.firstBreak(storedEvents())).isEmpty();
+    assertThat(HashChains.firstBreak(storedEvents())).isEmpty();
   }
 
   @Test
@@ -202,7 +202,7 @@ class EventWriterIT extends StoredHistory {
       assertThat(recoveredJournal.size()).isZero();
     }
     assertThat(storedNumbers()).isEqualTo(IntStream.range(0, 1_100).boxed().toList());
-    assertThat(HashChain.firstBreak(storedEvents())).isEmpty();
+    assertThat(HashChains.firstBreak(storedEvents())).isEmpty();
   }
 
   @Test

@@ -27,8 +27,7 @@ public record OutageEstimate(@Nullable Long durationMs, String reason) {
     List<Long> durationsMs =
         incidents.stream()
             .filter(incident -> incident.cluster().equals(cluster))
-            .filter(incident ->
-                incident.phases().stream().noneMatch(it -> it.phase() == IncidentPhase.BLOCKED))
+            .filter(incident -> incident.reached(IncidentPhase.BLOCKED).isEmpty())
             .map(Incident::rtoMs)
             .filter(Objects::nonNull)
             .sorted()

@@ -100,7 +100,7 @@ public final class RegionFailureDetector {
   static boolean isPrimaryFailure(Incident incident) {
     return switch (incident.kind()) {
       case FAILOVER -> true;
-      case DRILL -> findPhase(incident, IncidentPhase.ORDERED).isEmpty();
+      case DRILL -> incident.reached(IncidentPhase.ORDERED).isEmpty();
       case STALL, SWITCHOVER -> false;
     };
   }
@@ -229,7 +229,7 @@ public final class RegionFailureDetector {
 
   /** Without a witness or candidate, the incident stays a suspicion. */
   private static State runningState(Incident incident, Instant now) {
-    if (findPhase(incident, IncidentPhase.CONFIRMED).isPresent()) {
+    if (incident.reached(IncidentPhase.CONFIRMED).isPresent()) {
       return State.MOVING;
     }
     return now.isBefore(incident.startedAt().plus(CONFIRMATION_WINDOW))
@@ -249,9 +249,9 @@ public final class RegionFailureDetector {
   /** Later events, such as deleting the cluster, do not extend the failure. */
   private static Instant givenUpAt(Incident incident) {
     Instant deadline = incident.startedAt().plus(CONFIRMATION_WINDOW);
-    return findPhase(incident, IncidentPhase.BLOCKED)
-        .or(() -> findPhase(incident, IncidentPhase.CLOSED))
-        .map(Incident.Phase::at)
+    return incident
+        .reached(IncidentPhase.BLOCKED)
+        .or(() -> incident.reached(IncidentPhase.CLOSED))
         .filter(deadline::isAfter)
         .orElse(deadline);
   }
@@ -274,11 +274,9 @@ public final class RegionFailureDetector {
   }
 
   private static Incident.@Nullable Phase writablePhase(Incident incident) {
-    return findPhase(incident, IncidentPhase.WRITABLE).orElse(null);
-  }
-
-  private static Optional<Incident.Phase> findPhase(
-      Incident incident, IncidentPhase incidentPhase) {
-    return incident.phases().stream().filter(phase -> phase.phase() == incidentPhase).findFirst();
+    return incident.phases().stream()
+        .filter(phase -> phase.phase() == IncidentPhase.WRITABLE)
+        .findFirst()
+        .orElse(null);
   }
 }

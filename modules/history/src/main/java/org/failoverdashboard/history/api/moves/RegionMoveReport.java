@@ -50,7 +50,7 @@ public record RegionMoveReport(
       @Nullable Boolean lossExcluded,
       @Nullable Instant writableAt) {
     static Outage fromIncident(Incident incident) {
-      Instant quiescedAt = phaseTime(incident, IncidentPhase.QUIESCED);
+      Instant quiescedAt = incident.reached(IncidentPhase.QUIESCED).orElse(null);
       Instant endedAt = incident.endedAt();
       if (incident.state() == Incident.State.RESTORED && quiescedAt != null && endedAt != null) {
         // The same primary goes on with all it had.
@@ -62,11 +62,7 @@ public record RegionMoveReport(
           incident.rtoMs(),
           incident.rpoBytes(),
           incident.lossExcluded(),
-          phaseTime(incident, IncidentPhase.WRITABLE));
-    }
-
-    private static @Nullable Instant phaseTime(Incident incident, IncidentPhase phase) {
-      return incident.reached(phase).orElse(null);
+          incident.reached(IncidentPhase.WRITABLE).orElse(null));
     }
 
     /**
@@ -178,8 +174,8 @@ public record RegionMoveReport(
 
   private static boolean blocksWrites(Incident incident) {
     return incident.endedAt() == null
-        && Outage.phaseTime(incident, IncidentPhase.QUIESCED) != null
-        && Outage.phaseTime(incident, IncidentPhase.WRITABLE) == null;
+        && incident.reached(IncidentPhase.QUIESCED).isPresent()
+        && incident.reached(IncidentPhase.WRITABLE).isEmpty();
   }
 
   private static <T extends Comparable<T>> @Nullable T maxOrNull(Stream<@Nullable T> values) {

@@ -1,8 +1,13 @@
 package org.failoverdashboard.history.domain.charts;
 
+import static org.failoverdashboard.history.api.charts.SampleResolution.HOUR;
+import static org.failoverdashboard.history.api.charts.SampleResolution.MINUTE;
+import static org.failoverdashboard.history.api.charts.SampleResolution.RAW;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.history.api.charts.SampleResolution;
 
@@ -21,12 +26,8 @@ public record SampleRetentionPolicy(Map<SampleResolution, Duration> kept) {
     kept = Map.copyOf(kept);
   }
 
-  public static SampleRetentionPolicy of(Duration rawRetention, Duration minutes, Duration hours) {
-    Map<SampleResolution, Duration> retention = new EnumMap<>(SampleResolution.class);
-    retention.put(SampleResolution.RAW, rawRetention);
-    retention.put(SampleResolution.MINUTE, minutes);
-    retention.put(SampleResolution.HOUR, hours);
-    return new SampleRetentionPolicy(retention);
+  public static SampleRetentionPolicy of(Duration raw, Duration minutes, Duration hours) {
+    return new SampleRetentionPolicy(Map.of(RAW, raw, MINUTE, minutes, HOUR, hours));
   }
 
   /** How long each level is kept for a cluster whose policy, in days, may ask for longer. */
@@ -54,23 +55,14 @@ public record SampleRetentionPolicy(Map<SampleResolution, Duration> kept) {
    */
   public SampleResolution resolutionFor(Instant from, Instant to, int points, Instant now) {
     Duration range = Duration.between(from, to);
-    for (SampleResolution level :
-        new SampleResolution[] {SampleResolution.HOUR, SampleResolution.MINUTE}) {
+    for (SampleResolution level : List.of(HOUR, MINUTE)) {
+      SampleResolution finer = level == HOUR ? MINUTE : RAW;
       boolean hasEnoughPoints = range.dividedBy(level.width()) >= points;
-      boolean finerExceedsLimit = range.dividedBy(finerResolution(level).width()) > MAX_ROWS;
-      if (hasEnoughPoints
-          || finerExceedsLimit
-          || from.isBefore(keptSince(finerResolution(level), now))) {
+      boolean finerExceedsLimit = range.dividedBy(finer.width()) > MAX_ROWS;
+      if (hasEnoughPoints || finerExceedsLimit || from.isBefore(keptSince(finer, now))) {
         return level;
       }
     }
-    return SampleResolution.RAW;
-  }
-
-  private static SampleResolution finerResolution(SampleResolution level) {
-    return switch (level) {
-      case HOUR -> SampleResolution.MINUTE;
-      case MINUTE, RAW -> SampleResolution.RAW;
-    };
+    return RAW;
   }
 }

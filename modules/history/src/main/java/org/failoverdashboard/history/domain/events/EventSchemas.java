@@ -1,10 +1,10 @@
 package org.failoverdashboard.history.domain.events;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.failoverdashboard.history.domain.playback.ViewEvents;
 
 /**
@@ -44,13 +44,13 @@ public final class EventSchemas {
   public EventSchemas(List<Upcaster> upcasters) {
     Map<String, List<Upcaster>> byType = new HashMap<>();
     for (Upcaster upcaster : upcasters) {
-      List<Upcaster> before = byType.getOrDefault(upcaster.type(), List.of());
+      List<Upcaster> before = byType.computeIfAbsent(upcaster.type(), _ -> new ArrayList<>());
       if (upcaster.from() != FIRST_VERSION + before.size()) {
         throw new IllegalArgumentException(
             "The upcaster of %s from version %d is out of sequence"
                 .formatted(upcaster.type(), upcaster.from()));
       }
-      byType.put(upcaster.type(), append(before, upcaster));
+      before.add(upcaster);
     }
     this.upcasters = Map.copyOf(byType);
   }
@@ -80,9 +80,5 @@ public final class EventSchemas {
     Map<String, Object> view = new HashMap<>(payload);
     view.put("tags", List.of());
     return view;
-  }
-
-  private static List<Upcaster> append(List<Upcaster> before, Upcaster upcaster) {
-    return Stream.concat(before.stream(), Stream.of(upcaster)).toList();
   }
 }

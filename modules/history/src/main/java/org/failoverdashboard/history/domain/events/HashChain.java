@@ -4,9 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.failoverdashboard.common.secrets.Sha256;
@@ -37,24 +35,6 @@ public final class HashChain {
   public record Break(StoredEvent event, String reason) {}
 
   private HashChain() {}
-
-  /**
-   * Looks for the first event that was changed, or stands where one is missing.
-   *
-   * @param events whole streams from their first event, each in its order; streams may alternate
-   */
-  public static Optional<Break> firstBreak(Iterable<StoredEvent> events) {
-    Map<String, Link> lastLinks = new HashMap<>();
-    for (StoredEvent event : events) {
-      Optional<Break> chainBreak =
-          breakAt(lastLinks.getOrDefault(event.content().stream(), START), event);
-      if (chainBreak.isPresent()) {
-        return chainBreak;
-      }
-      lastLinks.put(event.content().stream(), new Link(event.version(), event.hash()));
-    }
-    return Optional.empty();
-  }
 
   /**
    * Whether an event does not fit.

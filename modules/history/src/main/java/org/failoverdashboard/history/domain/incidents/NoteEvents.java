@@ -11,6 +11,7 @@ import java.util.UUID;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.history.api.incidents.FollowUpForm;
 import org.failoverdashboard.history.api.incidents.IncidentReport.Done;
 import org.failoverdashboard.history.api.incidents.IncidentReport.FollowUp;
@@ -34,11 +35,8 @@ public final class NoteEvents {
    * @throws InvalidInputException when it is missing or too long
    */
   public static String text(String field, @Nullable String input) {
-    String text = stripOrEmpty(input);
-    validateText(field, text)
-        .ifPresent(violation -> {
-          throw new InvalidInputException(List.of(violation));
-        });
+    String text = ReasonValidator.stripped(input);
+    InvalidInputException.throwIfAny(validateText(field, text).stream().toList());
     return text;
   }
 
@@ -49,13 +47,13 @@ public final class NoteEvents {
    */
   public static Map<String, Object> followUp(FollowUpForm form) {
     List<Violation> violations = new ArrayList<>();
-    validateText("what", stripOrEmpty(form.what())).ifPresent(violations::add);
-    String owner = stripOrEmpty(form.owner());
+    validateText("what", ReasonValidator.stripped(form.what())).ifPresent(violations::add);
+    String owner = ReasonValidator.stripped(form.owner());
     if (owner.length() > MAX_OWNER_LENGTH) {
       violations.add(
           new Violation("owner", "must have at most " + MAX_OWNER_LENGTH + " characters"));
     }
-    String dueDate = stripOrEmpty(form.due());
+    String dueDate = ReasonValidator.stripped(form.due());
     if (!dueDate.isEmpty() && parseDate(dueDate) == null) {
       violations.add(new Violation("due", "must be a date such as 2026-12-24, was " + dueDate));
     }
@@ -107,10 +105,6 @@ public final class NoteEvents {
         ? Optional.of(
             new Violation(field, "is required: enter 1 to " + MAX_TEXT_LENGTH + " characters"))
         : Optional.empty();
-  }
-
-  private static String stripOrEmpty(@Nullable String input) {
-    return input == null ? "" : input.strip();
   }
 
   private static void putUnlessEmpty(Map<String, Object> payload, String name, String value) {

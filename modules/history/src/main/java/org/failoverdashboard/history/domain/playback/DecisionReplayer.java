@@ -13,7 +13,6 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.InstanceVote;
-import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.SnapshotPayload;
 import org.failoverdashboard.history.api.playback.DecisionReplay;
 import org.failoverdashboard.history.api.playback.DecisionReplay.Step;
@@ -166,11 +165,7 @@ public final class DecisionReplayer {
   }
 
   private static String bestCandidateName(Decision decision) {
-    return decision
-        .bestCandidate()
-        .map(PromotionCandidate::node)
-        .map(node -> node.name())
-        .orElse("");
+    return decision.bestCandidate().map(candidate -> candidate.node().name()).orElse("");
   }
 
   private static boolean isDivergence(Step step) {

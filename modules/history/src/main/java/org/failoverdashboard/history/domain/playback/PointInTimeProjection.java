@@ -18,8 +18,8 @@ public final class PointInTimeProjection {
   /** Samples are taken every second, so a gap this long means that monitoring had stopped. */
   public static final Duration MONITORING_TIMEOUT = Duration.ofSeconds(15);
 
-  private static final String CLUSTER_CREATED = "inventory.cluster_created";
-  private static final String CLUSTER_DELETED = "inventory.cluster_deleted";
+  public static final String CLUSTER_CREATED = "inventory.cluster_created";
+  public static final String CLUSTER_DELETED = "inventory.cluster_deleted";
 
   /** Whose samples, and of which node. */
   public record Series(String observer, String node) {}
@@ -47,16 +47,6 @@ public final class PointInTimeProjection {
   }
 
   private PointInTimeProjection() {}
-
-  /** The type of the event after which there is a cluster of that name. */
-  public static String creation() {
-    return CLUSTER_CREATED;
-  }
-
-  /** The type of the event after which there is no cluster of that name. */
-  public static String deletion() {
-    return CLUSTER_DELETED;
-  }
 
   /**
    * Selects one view per cluster. It prefers an instance that was still monitoring, then this

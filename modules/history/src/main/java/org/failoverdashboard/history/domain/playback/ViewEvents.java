@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.history.api.playback.PastCluster;
 import org.failoverdashboard.history.api.playback.PastNode;
@@ -36,15 +37,9 @@ public final class ViewEvents {
   }
 
   private static boolean sameNodes(List<NodeView> nodes, List<NodeView> otherNodes) {
-    if (nodes.size() != otherNodes.size()) {
-      return false;
-    }
-    for (int i = 0; i < nodes.size(); i++) {
-      if (!sameState(nodes.get(i), otherNodes.get(i))) {
-        return false;
-      }
-    }
-    return true;
+    return nodes.size() == otherNodes.size()
+        && IntStream.range(0, nodes.size())
+            .allMatch(i -> sameState(nodes.get(i), otherNodes.get(i)));
   }
 
   private static boolean sameState(NodeView first, NodeView other) {

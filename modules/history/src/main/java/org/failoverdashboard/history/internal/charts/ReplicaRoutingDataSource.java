@@ -3,11 +3,10 @@ package org.failoverdashboard.history.internal.charts;
 import java.io.PrintWriter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.math.BigDecimal;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -149,10 +148,8 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
   private boolean probePrimary() {
     try {
       long startNanos = time.nanoTime();
-      Long position = queryLong(primary, PRIMARY_LSN_SQL);
-      if (position != null) {
-        replicaLagEstimator.primaryAt(startNanos, position);
-      }
+      queryPosition(primary, PRIMARY_LSN_SQL)
+          .ifPresent(position -> replicaLagEstimator.primaryAt(startNanos, position));
       return true;
     } catch (SQLException e) {
       return false;
@@ -161,7 +158,7 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
 
   private Observation probeReplica(DataSource source, boolean primaryReachable) {
     try {
-      Long replayLsn = queryLong(source, REPLAY_LSN_SQL);
+      Long replayLsn = queryPosition(source, REPLAY_LSN_SQL).orElse(null);
       long now = time.nanoTime();
       return replayLsn == null
           ? new Observation(now, null, "it is not a standby", primaryReachable)
@@ -172,14 +169,9 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
     }
   }
 
-  private static @Nullable Long queryLong(DataSource source, String sql) throws SQLException {
-    try (Connection connection = source.getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql)) {
-      row.next();
-      long number = row.getLong(1);
-      return row.wasNull() ? null : Long.valueOf(number);
-    }
+  private static Optional<Long> queryPosition(DataSource source, String sql) throws SQLException {
+    return Sql.one(
+        source, sql, row -> Optional.ofNullable(row.getBigDecimal(1)).map(BigDecimal::longValue));
   }
 
   @Override

@@ -169,8 +169,8 @@ public final class JdbcPointInTimeService implements PointInTimeService {
         toDomainEvents(views.lastViews(stream, instant)).stream().map(ViewEvents::read).toList();
     Existence existence =
         new Existence(
-            lastEventTimesByName(PointInTimeProjection.creation(), instant),
-            lastEventTimesByName(PointInTimeProjection.deletion(), instant));
+            lastEventTimesByName(PointInTimeProjection.CLUSTER_CREATED, instant),
+            lastEventTimesByName(PointInTimeProjection.CLUSTER_DELETED, instant));
     return PointInTimeProjection.clusters(
         lastViews,
         existence,

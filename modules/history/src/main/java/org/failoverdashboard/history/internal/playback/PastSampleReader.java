@@ -73,7 +73,7 @@ public final class PastSampleReader {
     try (Connection connection = controlDatabase.getConnection()) {
       Sql.each(
           connection,
-          sqlFor(level),
+          level == SampleResolution.RAW ? RAW_SQL : ROLLUP_SQL.replace("{level}", level.table()),
           row ->
               metrics.put(
                   new Series(row.getString("observer"), row.getString("node_id")), toMetrics(row)),
@@ -112,13 +112,6 @@ public final class PastSampleReader {
     return instant.isAfter(retentionPolicy.keptSince(SampleResolution.MINUTE, now))
         ? SampleResolution.MINUTE
         : SampleResolution.HOUR;
-  }
-
-  private static String sqlFor(SampleResolution level) {
-    return switch (level) {
-      case RAW -> RAW_SQL;
-      case MINUTE, HOUR -> ROLLUP_SQL.replace("{level}", level.table());
-    };
   }
 
   /** A sum is of the moment when it holds it: its row begins at the last full minute or hour. */

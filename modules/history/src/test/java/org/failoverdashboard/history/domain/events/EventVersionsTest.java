@@ -43,7 +43,7 @@ class EventVersionsTest {
 
   @Test
   void storedHashesStillVerify() {
-    assertThat(HashChain.firstBreak(samples)).isEmpty();
+    assertThat(HashChains.firstBreak(samples)).isEmpty();
     assertThat(samples).hasSizeGreaterThan(20);
   }
 

@@ -22,7 +22,7 @@ class HashChainTest {
     store("cluster:catalog", Map.of("node", "b"));
     store("cluster:orders", Map.of("node", "c"));
 
-    assertThat(HashChain.firstBreak(stored)).isEmpty();
+    assertThat(HashChains.firstBreak(stored)).isEmpty();
   }
 
   @Test
@@ -33,7 +33,7 @@ class HashChainTest {
     StoredEvent tamperedEvent = stored.get(1);
     stored.set(1, withPayload(tamperedEvent, "{\"bytes\":0}"));
 
-    assertThat(HashChain.firstBreak(stored))
+    assertThat(HashChains.firstBreak(stored))
         .get()
         .extracting(Break::event)
         .isEqualTo(stored.get(1));
@@ -47,7 +47,7 @@ class HashChainTest {
     StoredEvent next = stored.get(2);
     stored.remove(1);
 
-    Break chainBreak = HashChain.firstBreak(stored).orElseThrow();
+    Break chainBreak = HashChains.firstBreak(stored).orElseThrow();
     assertThat(chainBreak.event()).isEqualTo(next);
     assertThat(chainBreak.reason()).contains("version 3, but 2 was expected");
   }
@@ -60,7 +60,7 @@ class HashChainTest {
         "{\"b\": [0.1, 0.00000010], \"c\": {\"x\": 2, \"y\": 1}, \"a\": 1000.0}";
     stored.set(0, withPayload(event, jsonbFormatted));
 
-    assertThat(HashChain.firstBreak(stored)).isEmpty();
+    assertThat(HashChains.firstBreak(stored)).isEmpty();
   }
 
   private void store(String stream, Map<String, Object> payload) {
