@@ -3,8 +3,6 @@ package org.failoverdashboard.access.domain;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.BiFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,14 +17,6 @@ public final class PasswordRules {
   private static final List<String> COMMON_WORDS =
       List.of("password", "passwort", "qwertz", "qwerty", "123456", "letmein", "failover", "admin");
 
-  private static final List<BiFunction<String, String, Optional<String>>> RULES =
-      List.of(
-          PasswordRules::checkLength,
-          PasswordRules::checkVariety,
-          PasswordRules::checkUserName,
-          PasswordRules::checkCommonWords,
-          PasswordRules::checkBreached);
-
   private PasswordRules() {}
 
   /**
@@ -37,52 +27,25 @@ public final class PasswordRules {
     if (password == null) {
       return Optional.of("is missing");
     }
-    return RULES.stream()
-        .map(rule -> rule.apply(password, name))
-        .flatMap(Optional::stream)
-        .findFirst();
-  }
-
-  private static Optional<String> checkLength(String password, String name) {
     int length = password.codePointCount(0, password.length());
-    return length < MIN_LENGTH || length > MAX_LENGTH
-        ? Optional.of("must be %d to %d characters long".formatted(MIN_LENGTH, MAX_LENGTH))
-        : Optional.empty();
-  }
-
-  private static Optional<String> checkVariety(String password, String name) {
-    return password.codePoints().distinct().count() < MIN_DISTINCT_CHARACTERS
-        ? Optional.of("must have at least " + MIN_DISTINCT_CHARACTERS + " different characters")
-        : Optional.empty();
-  }
-
-  private static Optional<String> checkUserName(String password, String name) {
-    return !name.isEmpty() && password.toLowerCase(Locale.ROOT).contains(name)
-        ? Optional.of("must not contain the name")
-        : Optional.empty();
-  }
-
-  /** Requires enough characters in addition to a common word. */
-  private static Optional<String> checkCommonWords(String password, String name) {
+    if (length < MIN_LENGTH || length > MAX_LENGTH) {
+      return Optional.of("must be %d to %d characters long".formatted(MIN_LENGTH, MAX_LENGTH));
+    }
+    if (password.codePoints().distinct().count() < MIN_DISTINCT_CHARACTERS) {
+      return Optional.of("must have at least " + MIN_DISTINCT_CHARACTERS + " different characters");
+    }
     String lowerCase = password.toLowerCase(Locale.ROOT);
-    boolean tooCommon =
-        COMMON_WORDS.stream()
-            .anyMatch(word ->
-                lowerCase.contains(word) && lowerCase.length() - word.length() < MIN_LENGTH / 2);
-    return tooCommon
-        ? Optional.of("is too similar to the common password " + findCommonWord(lowerCase))
-        : Optional.empty();
-  }
-
-  private static Optional<String> checkBreached(String password, String name) {
+    if (!name.isEmpty() && lowerCase.contains(name)) {
+      return Optional.of("must not contain the name");
+    }
+    List<String> commonWords = COMMON_WORDS.stream().filter(lowerCase::contains).toList();
+    // A common word is allowed with enough other characters.
+    if (commonWords.stream()
+        .anyMatch(word -> lowerCase.length() - word.length() < MIN_LENGTH / 2)) {
+      return Optional.of("is too similar to the common password " + commonWords.getFirst());
+    }
     return BreachedPasswords.contains(password)
         ? Optional.of("appears in a list of breached passwords; choose a different one")
         : Optional.empty();
-  }
-
-  private static String findCommonWord(String password) {
-    return Stream.concat(COMMON_WORDS.stream().filter(password::contains), Stream.of(""))
-        .findFirst()
-        .orElse("");
   }
 }

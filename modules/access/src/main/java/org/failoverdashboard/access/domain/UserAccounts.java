@@ -2,13 +2,12 @@ package org.failoverdashboard.access.domain;
 
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.failoverdashboard.access.api.Role;
 import org.jspecify.annotations.Nullable;
 
@@ -27,13 +26,12 @@ public record UserAccounts(Map<String, UserAccount> byName) {
 
   public static UserAccounts of(
       Collection<UserAccount> storedAccounts, @Nullable UserAccount configuredAdmin) {
-    Stream<UserAccount> otherAccounts =
-        storedAccounts.stream()
-            .filter(account ->
-                configuredAdmin == null || !account.name().equals(configuredAdmin.name()));
-    return new UserAccounts(
-        Stream.concat(otherAccounts, Stream.ofNullable(configuredAdmin))
-            .collect(Collectors.toMap(UserAccount::name, Function.identity())));
+    Map<String, UserAccount> byName = new HashMap<>();
+    storedAccounts.forEach(account -> byName.put(account.name(), account));
+    if (configuredAdmin != null) {
+      byName.put(configuredAdmin.name(), configuredAdmin);
+    }
+    return new UserAccounts(byName);
   }
 
   /** These accounts and the configured one, which replaces what is stored under its name. */
@@ -46,9 +44,7 @@ public record UserAccounts(Map<String, UserAccount> byName) {
   }
 
   public List<UserAccount> sorted() {
-    return byName.values().stream()
-        .sorted((first, other) -> first.name().compareTo(other.name()))
-        .toList();
+    return byName.values().stream().sorted(Comparator.comparing(UserAccount::name)).toList();
   }
 
   /** Returns how reliably a local administrator can sign in. */
@@ -71,13 +67,10 @@ public record UserAccounts(Map<String, UserAccount> byName) {
    * Returns whether this user is the last local administrator with a password that does not expire.
    */
   public boolean isLastPermanentAdmin(String name, Instant now) {
-    UserAccounts otherAccounts =
-        new UserAccounts(
-            byName.values().stream()
-                .filter(account -> !account.name().equals(name))
-                .collect(Collectors.toMap(UserAccount::name, Function.identity())));
+    List<UserAccount> others =
+        byName.values().stream().filter(account -> !account.name().equals(name)).toList();
     return adminAvailability(now) == AdminAvailability.LASTING
-        && otherAccounts.adminAvailability(now) != AdminAvailability.LASTING;
+        && of(others, null).adminAvailability(now) != AdminAvailability.LASTING;
   }
 
   /** How reliably a local administrator can sign in, from least to most reliable. */

@@ -35,7 +35,7 @@ public final class UserFormValidator {
     }
     validator.validatePassword(form.password(), name);
     validator.parseGrants(form.grants());
-    validator.throwIfInvalid();
+    InvalidInputException.throwIfAny(validator.violations);
   }
 
   /**
@@ -52,7 +52,7 @@ public final class UserFormValidator {
     if (form.grants() != null) {
       validator.parseGrants(form.grants());
     }
-    validator.throwIfInvalid();
+    InvalidInputException.throwIfAny(validator.violations);
   }
 
   /**
@@ -63,7 +63,7 @@ public final class UserFormValidator {
   public static List<RoleGrant> grants(@Nullable List<@Nullable String> texts) {
     UserFormValidator validator = new UserFormValidator();
     List<RoleGrant> grants = validator.parseGrants(texts);
-    validator.throwIfInvalid();
+    InvalidInputException.throwIfAny(validator.violations);
     return grants;
   }
 
@@ -94,9 +94,5 @@ public final class UserFormValidator {
 
   private void addViolation(String field, String reason) {
     violations.add(new Violation(field, reason));
-  }
-
-  private void throwIfInvalid() {
-    InvalidInputException.throwIfAny(violations);
   }
 }

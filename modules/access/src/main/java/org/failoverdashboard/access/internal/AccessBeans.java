@@ -35,7 +35,7 @@ class AccessBeans {
 
   @Produces
   @Singleton
-  TemporaryPasswordPolicy given(
+  TemporaryPasswordPolicy temporaryPasswordPolicy(
       @Setting.Value(Setting.TEMPORARY_PASSWORD_LIFETIME) Duration lifetime) {
     return new TemporaryPasswordPolicy(lifetime);
   }
@@ -43,7 +43,7 @@ class AccessBeans {
   @Produces
   @Singleton
   @Typed({AccountCache.class, IdentityResolver.class})
-  AccountCache directory(
+  AccountCache accountCache(
       @Setting.Value(Setting.ADMIN_PASSWORD) Optional<String> password,
       @Setting.Value(Setting.SECRET_KEY) Optional<String> secretKey,
       UserStore store,

@@ -49,13 +49,13 @@ final class ApiKeyCache {
   /** Returns the identity for a valid secret. */
   Optional<Identity> authenticate(String secret) {
     Instant now = time.now();
-    Optional<ApiKeySecret> presentedSecret = ApiKeySecret.parse(secret);
-    Optional<ApiKeyAccount> keyAccount =
-        presentedSecret.flatMap(keySecret -> Optional.ofNullable(byPrefix.get(keySecret.prefix())));
-    Optional<Identity> identity =
-        presentedSecret.flatMap(
-            keySecret -> keyAccount.flatMap(account -> account.authenticate(keySecret, now)));
-    identity.ifPresent(_ -> lastUsedAt.put(keyAccount.orElseThrow().key().id(), now));
+    ApiKeySecret presented = ApiKeySecret.parse(secret).orElse(null);
+    ApiKeyAccount account = presented == null ? null : byPrefix.get(presented.prefix());
+    if (presented == null || account == null) {
+      return Optional.empty();
+    }
+    Optional<Identity> identity = account.authenticate(presented, now);
+    identity.ifPresent(_ -> lastUsedAt.put(account.key().id(), now));
     return identity;
   }
 

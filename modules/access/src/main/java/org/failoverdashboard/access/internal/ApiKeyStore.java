@@ -1,6 +1,7 @@
 package org.failoverdashboard.access.internal;
 
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.LockModeType;
 import jakarta.persistence.PersistenceContext;
@@ -10,19 +11,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
+import org.failoverdashboard.access.api.ApiKey;
 import org.failoverdashboard.access.domain.ApiKeyAccount;
+import org.failoverdashboard.access.domain.ApiKeySecret;
 import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 
 /** Stores API keys in the control database. Audit events are recorded in the same transaction. */
 @ApplicationScoped
+@Transactional
 public class ApiKeyStore {
   @PersistenceContext(unitName = "control")
   private EntityManager entityManager;
 
-  @Transactional
+  @Inject private AccessEventRecorder events;
+
   List<ApiKeyAccount> all() {
     return entityManager
         .createQuery("select k from ApiKeyEntity k order by k.name", ApiKeyEntity.class)
@@ -34,8 +38,7 @@ public class ApiKeyStore {
   /**
    * @throws InvalidInputException when the name is taken
    */
-  @Transactional
-  ApiKeyAccount create(ApiKeyEntity key, Consumer<ApiKeyAccount> eventRecorder) {
+  ApiKey create(ApiKeyEntity key, Actor actor) {
     boolean nameTaken =
         entityManager
             .createQuery("select k from ApiKeyEntity k where k.name = :name", ApiKeyEntity.class)
@@ -47,30 +50,38 @@ public class ApiKeyStore {
       throw new InvalidInputException("name", "is taken");
     }
     entityManager.persist(key);
-    eventRecorder.accept(key.toAccount());
-    return key.toAccount();
+    return recordEvent("access.key.created", "created", key, actor);
   }
 
-  /**
-   * @param mutation modifies the row; returns false to delete it
-   * @return the changed or deleted key
-   * @throws NotInInventoryException if the key does not exist
-   */
-  @Transactional
-  ApiKeyAccount change(
-      UUID id, Predicate<ApiKeyEntity> mutation, Consumer<ApiKeyAccount> eventRecorder) {
-    ApiKeyEntity key =
-        Optional.ofNullable(
-                entityManager.find(ApiKeyEntity.class, id, LockModeType.PESSIMISTIC_WRITE))
-            .orElseThrow(() -> new NotInInventoryException("There is no key " + id));
-    if (!mutation.test(key)) {
-      entityManager.remove(key);
-    }
-    eventRecorder.accept(key.toAccount());
-    return key.toAccount();
+  /** Replaces the secret. The old one stays valid until {@code oldSecretExpiry}. */
+  ApiKey rotate(UUID id, ApiKeySecret secret, Instant oldSecretExpiry, Actor actor) {
+    ApiKeyEntity key = lock(id);
+    key.rotate(secret, oldSecretExpiry);
+    return recordEvent("access.key.rotated", "rotated", key, actor);
   }
 
-  @Transactional
+  void revoke(UUID id, Actor actor) {
+    ApiKeyEntity key = lock(id);
+    entityManager.remove(key);
+    recordEvent("access.key.revoked", "revoked", key, actor);
+  }
+
+  private ApiKeyEntity lock(UUID id) {
+    return Optional.ofNullable(
+            entityManager.find(ApiKeyEntity.class, id, LockModeType.PESSIMISTIC_WRITE))
+        .orElseThrow(() -> new NotInInventoryException("There is no key " + id));
+  }
+
+  private ApiKey recordEvent(String type, String action, ApiKeyEntity entity, Actor actor) {
+    ApiKey key = entity.toAccount().key();
+    events.record(
+        type,
+        actor,
+        "API key " + key.name() + " was " + action,
+        Map.of("key", key.name(), "prefix", key.prefix()));
+    return key;
+  }
+
   void used(Map<UUID, Instant> usageTimes) {
     usageTimes.forEach((id, usedAt) ->
         entityManager

@@ -6,14 +6,12 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.failoverdashboard.access.api.ApiKey;
 import org.failoverdashboard.access.api.ApiKeyForm;
 import org.failoverdashboard.access.api.ApiKeyService;
 import org.failoverdashboard.access.api.NewApiKey;
-import org.failoverdashboard.access.domain.ApiKeyAccount;
 import org.failoverdashboard.access.domain.ApiKeySecret;
 import org.failoverdashboard.access.domain.ValidatedApiKeyForm;
 import org.failoverdashboard.common.ControlDatabase;
@@ -31,7 +29,6 @@ public class StoredApiKeyService implements ApiKeyService {
   @Inject private ApiKeyCache keyCache;
   @Inject private AccountCache accountCache;
   @Inject private ControlDatabase database;
-  @Inject private AccessEventRecorder events;
   @Inject private IdGenerator idGenerator;
   @Inject private Time time;
 
@@ -54,11 +51,7 @@ public class StoredApiKeyService implements ApiKeyService {
             now,
             actor.name(),
             validatedForm.expiresAt(now));
-    ApiKeyAccount createdKey =
-        writeAndRefresh(() ->
-            store.create(
-                key, account -> recordEvent("access.key.created", actor, account, " was created")));
-    return new NewApiKey(createdKey.key(), secret.text());
+    return new NewApiKey(writeAndRefresh(() -> store.create(key, actor)), secret.text());
   }
 
   @Override
@@ -68,25 +61,15 @@ public class StoredApiKeyService implements ApiKeyService {
     }
     ApiKeySecret secret = ApiKeySecret.random(RANDOM);
     Instant oldSecretExpiry = time.now().plus(overlap);
-    ApiKeyAccount rotatedKey =
-        writeAndRefresh(() ->
-            store.change(
-                id,
-                key -> {
-                  key.rotate(secret, oldSecretExpiry);
-                  return true;
-                },
-                account -> recordEvent("access.key.rotated", actor, account, " was rotated")));
-    return new NewApiKey(rotatedKey.key(), secret.text());
+    ApiKey key = writeAndRefresh(() -> store.rotate(id, secret, oldSecretExpiry, actor));
+    return new NewApiKey(key, secret.text());
   }
 
   @Override
   public void revoke(UUID id, Actor actor) {
-    writeAndRefresh(() ->
-        store.change(
-            id,
-            _ -> false,
-            account -> recordEvent("access.key.revoked", actor, account, " was revoked")));
+    database.requireMigrated();
+    store.revoke(id, actor);
+    accountCache.refresh();
   }
 
   private <T> T writeAndRefresh(Supplier<T> write) {
@@ -94,14 +77,5 @@ public class StoredApiKeyService implements ApiKeyService {
     T result = write.get();
     accountCache.refresh();
     return result;
-  }
-
-  private void recordEvent(String type, Actor actor, ApiKeyAccount key, String description) {
-    String name = key.key().name();
-    events.record(
-        type,
-        actor,
-        "API key " + name + description,
-        Map.of("key", name, "prefix", key.key().prefix()));
   }
 }

@@ -9,6 +9,7 @@ import org.failoverdashboard.access.api.ExternalUserService;
 import org.failoverdashboard.access.api.ExternalUserService.RegistrationResult;
 import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.domain.UserAccount;
+import org.failoverdashboard.access.internal.UserStore.ExternalRegistration;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.events.Actor;
@@ -28,30 +29,21 @@ public class StoredExternalUserService implements ExternalUserService {
   @Override
   public RegistrationResult register(ExternalUser user) {
     database.requireMigrated();
-    UserStore.ExternalRegistration externalRegistration =
-        store.register(
-            user, idGenerator.next(), time.now(), registration -> recordEvent(registration, user));
-    return switch (externalRegistration.how()) {
-      case NAME_TAKEN -> new RegistrationResult.NameTaken(externalRegistration.name());
-      case DISABLED -> new RegistrationResult.Disabled(externalRegistration.name());
-      case FIRST, AGAIN -> admit(externalRegistration.name());
+    ExternalRegistration registration =
+        store.register(user, idGenerator.next(), time.now(), it -> recordEvent(it, user));
+    return switch (registration.outcome()) {
+      case NAME_TAKEN -> new RegistrationResult.NameTaken(registration.name());
+      case DISABLED -> new RegistrationResult.Disabled(registration.name());
+      case CREATED, PERMISSIONS_CHANGED, UNCHANGED -> admit(registration.name());
     };
   }
 
-  private void recordEvent(UserStore.ExternalRegistration externalRegistration, ExternalUser user) {
-    if (externalRegistration.how() == UserStore.ExternalRegistration.Arrived.FIRST) {
-      recordEvent(
-          "access.person.arrived",
-          externalRegistration.name(),
-          " signed in for the first time",
-          user);
-    } else if (externalRegistration.how() == UserStore.ExternalRegistration.Arrived.AGAIN
-        && externalRegistration.changed()) {
-      recordEvent(
-          "access.person.regrouped",
-          externalRegistration.name(),
-          " has different permissions",
-          user);
+  private void recordEvent(ExternalRegistration registration, ExternalUser user) {
+    String name = registration.name();
+    if (registration.outcome() == UserStore.Outcome.CREATED) {
+      recordEvent("access.person.arrived", name, " signed in for the first time", user);
+    } else if (registration.outcome() == UserStore.Outcome.PERMISSIONS_CHANGED) {
+      recordEvent("access.person.regrouped", name, " has different permissions", user);
     }
   }
 

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * the same transaction.
  */
 @ApplicationScoped
+@Transactional
 public class UserStore {
   /** Must differ from all other advisory lock ids in the control database. */
   private static final long ADVISORY_LOCK_ID = 0x7065_6F70_6C65L;
@@ -30,13 +31,11 @@ public class UserStore {
   @PersistenceContext(unitName = "control")
   private EntityManager entityManager;
 
-  @Transactional
   List<UserAccount> all() {
     return findAllRows().stream().map(PersonEntity::toAccount).toList();
   }
 
   /** Stores the first user; returns false if any user exists. */
-  @Transactional
   boolean createFirst(PersonEntity person) {
     lock();
     if (!findAllRows().isEmpty()) {
@@ -49,7 +48,6 @@ public class UserStore {
   /**
    * @throws InvalidInputException when the name is taken
    */
-  @Transactional
   void create(PersonEntity person, Runnable eventRecorder) {
     lock();
     if (find(person.name()).isPresent()) {
@@ -66,7 +64,6 @@ public class UserStore {
    * @throws InvalidInputException if the change would remove the last local administrator, or the
    *     last one with a permanent password
    */
-  @Transactional
   void change(
       String name,
       Predicate<PersonEntity> mutation,
@@ -91,18 +88,18 @@ public class UserStore {
     eventRecorder.run();
   }
 
-  /** The result of registering an external user, and whether the permissions changed. */
-  record ExternalRegistration(Arrived how, String name, boolean changed) {
-    /** The kind of result. */
-    enum Arrived {
-      FIRST,
-      AGAIN,
-      DISABLED,
-      NAME_TAKEN
-    }
+  /** The result of registering an external user, with the user's local name. */
+  record ExternalRegistration(Outcome outcome, String name) {}
+
+  /** What the registration of an external user found or changed. */
+  enum Outcome {
+    CREATED,
+    PERMISSIONS_CHANGED,
+    UNCHANGED,
+    DISABLED,
+    NAME_TAKEN
   }
 
-  @Transactional
   ExternalRegistration register(
       ExternalUser user, UUID id, Instant now, Consumer<ExternalRegistration> eventRecorder) {
     lock();
@@ -121,19 +118,19 @@ public class UserStore {
       PersonEntity person = existingUsers.getFirst();
       boolean changed = person.updateGrants(user.grants());
       if (person.isDisabled()) {
-        return new ExternalRegistration(
-            ExternalRegistration.Arrived.DISABLED, person.name(), changed);
+        return new ExternalRegistration(Outcome.DISABLED, person.name());
       }
       person.recordSignIn(now);
-      return new ExternalRegistration(ExternalRegistration.Arrived.AGAIN, person.name(), changed);
+      return new ExternalRegistration(
+          changed ? Outcome.PERMISSIONS_CHANGED : Outcome.UNCHANGED, person.name());
     }
     if (find(user.name()).isPresent()) {
-      return new ExternalRegistration(ExternalRegistration.Arrived.NAME_TAKEN, user.name(), false);
+      return new ExternalRegistration(Outcome.NAME_TAKEN, user.name());
     }
     PersonEntity person = PersonEntity.createExternal(id, user, now);
     person.recordSignIn(now);
     entityManager.persist(person);
-    return new ExternalRegistration(ExternalRegistration.Arrived.FIRST, user.name(), true);
+    return new ExternalRegistration(Outcome.CREATED, user.name());
   }
 
   /**
@@ -142,7 +139,6 @@ public class UserStore {
    *
    * @param eventRecorder called with each local name of the user
    */
-  @Transactional
   boolean revokeAllPermissions(String issuer, String subject, Consumer<String> eventRecorder) {
     lock();
     List<PersonEntity> revokedUsers =
@@ -174,7 +170,6 @@ public class UserStore {
   }
 
   /** Applies a change that does not affect permissions. */
-  @Transactional
   void note(String name, Consumer<PersonEntity> mutation) {
     find(name).ifPresent(mutation);
   }

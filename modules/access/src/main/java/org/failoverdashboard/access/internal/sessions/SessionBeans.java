@@ -17,35 +17,20 @@ import javax.crypto.KDF;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.HKDFParameterSpec;
 import org.failoverdashboard.access.api.SessionService;
-import org.failoverdashboard.access.api.TokenSigningKeys;
 import org.failoverdashboard.access.domain.SessionIdleTimeout;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabase.ControlDatabaseReady;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 
-/** CDI producers for sessions and token signing keys. */
+/** CDI producers for sessions. */
 @ApplicationScoped
 class SessionBeans {
   private static final System.Logger LOG = System.getLogger(SessionBeans.class.getName());
   private static final byte[] HKDF_LABEL = "failover-dashboard refresh tokens".getBytes(US_ASCII);
   private static final int KEY_BYTES = 32;
-
-  @Produces
-  @Singleton
-  @Typed({SharedSigningKeys.class, TokenSigningKeys.class})
-  SharedSigningKeys keys(
-      @Setting.Value(Setting.SECRET_KEY) Optional<String> secretKey,
-      SigningKeyStore store,
-      SecretCipher secretCipher,
-      IdGenerator idGenerator,
-      Time time) {
-    return new SharedSigningKeys(
-        secretKey.isPresent(), store, new SigningKeyCipher(secretCipher), idGenerator, time);
-  }
 
   @Produces
   @Singleton

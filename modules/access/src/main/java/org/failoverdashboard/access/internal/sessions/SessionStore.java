@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores sessions and refresh tokens in the control database. */
 @ApplicationScoped
+@Transactional
 public class SessionStore implements SessionRepository {
   @PersistenceContext(unitName = "control")
   private EntityManager entityManager;
@@ -35,7 +36,6 @@ public class SessionStore implements SessionRepository {
   @Inject private AccessEventRecorder events;
 
   @Override
-  @Transactional
   public void begin(
       NewSession newSession, String firstTokenHash, @Nullable OidcSession oidcSession) {
     UUID id = newSession.session().id();
@@ -50,7 +50,6 @@ public class SessionStore implements SessionRepository {
 
   /** If both a subject and a session are named, both must match. */
   @Override
-  @Transactional
   public List<Session> findByLogout(ProviderLogout logout) {
     return entityManager
         .createQuery(
@@ -70,7 +69,6 @@ public class SessionStore implements SessionRepository {
   }
 
   @Override
-  @Transactional
   public Optional<String> idToken(UUID session) {
     return Optional.ofNullable(entityManager.find(ProviderSessionEntity.class, session))
         .flatMap(ProviderSessionEntity::encryptedIdToken)
@@ -78,14 +76,12 @@ public class SessionStore implements SessionRepository {
   }
 
   @Override
-  @Transactional
   public Optional<TokenUseResult> use(String hash, String nextHash, SessionClient client) {
     return Optional.ofNullable(entityManager.find(RefreshTokenEntity.class, hash))
         .map(token -> useToken(token, nextHash, client));
   }
 
   @Override
-  @Transactional
   public void markActive(Set<UUID> sessions) {
     entityManager
         .createQuery(
@@ -97,7 +93,6 @@ public class SessionStore implements SessionRepository {
   }
 
   @Override
-  @Transactional
   public boolean wasIssued(String hash) {
     return entityManager.find(RefreshTokenEntity.class, hash) != null;
   }
@@ -137,7 +132,6 @@ public class SessionStore implements SessionRepository {
 
   /** Ids grow with time. */
   @Override
-  @Transactional
   public List<OwnSession> listActive(Identity identity, @Nullable UUID before, int limit) {
     Instant now = now();
     return entityManager
@@ -159,7 +153,6 @@ public class SessionStore implements SessionRepository {
   }
 
   @Override
-  @Transactional
   public boolean endOwn(Identity identity, UUID session) {
     SessionEntity entity =
         entityManager.find(SessionEntity.class, session, LockModeType.PESSIMISTIC_WRITE);
@@ -176,14 +169,12 @@ public class SessionStore implements SessionRepository {
   }
 
   @Override
-  @Transactional
   public void end(UUID id, Instant now) {
     Optional.ofNullable(entityManager.find(SessionEntity.class, id, LockModeType.PESSIMISTIC_WRITE))
         .ifPresent(session -> session.end(now));
   }
 
   @Override
-  @Transactional
   public void endIdle() {
     Instant now = now();
     entityManager
@@ -196,7 +187,6 @@ public class SessionStore implements SessionRepository {
   }
 
   @Override
-  @Transactional
   public List<UUID> endedSince(Instant from) {
     return entityManager
         .createQuery(
@@ -207,7 +197,6 @@ public class SessionStore implements SessionRepository {
   }
 
   @Override
-  @Transactional
   public void deleteExpired(Instant before) {
     entityManager
         .createQuery("delete from SessionEntity s where s.ends < :before")

@@ -1,5 +1,6 @@
 package org.failoverdashboard.access.internal.sessions;
 
+import jakarta.inject.Inject;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +13,8 @@ import java.util.stream.Stream;
 import org.failoverdashboard.access.api.TokenSigningKey;
 import org.failoverdashboard.access.api.TokenSigningKeys;
 import org.failoverdashboard.access.domain.SigningKeyRotation;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 
@@ -19,6 +22,7 @@ import org.failoverdashboard.common.time.Time;
  * Caches and rotates the token signing keys in the control database. Until they can be read, the
  * instance signs with an in-memory key whose tokens only this process accepts.
  */
+@SingletonBean
 public final class SharedSigningKeys implements TokenSigningKeys {
   private static final System.Logger LOG = System.getLogger(SharedSigningKeys.class.getName());
 
@@ -45,15 +49,16 @@ public final class SharedSigningKeys implements TokenSigningKeys {
   private volatile Instant localKeyValidUntil = Instant.EPOCH;
 
   /**
-   * @param sharingEnabled whether a secret key is configured to encrypt the keys
+   * @param secretKey without one, the keys cannot be encrypted and are not shared
    */
+  @Inject
   SharedSigningKeys(
-      boolean sharingEnabled,
+      @Setting.Value(Setting.SECRET_KEY) Optional<String> secretKey,
       Store store,
       SigningKeyCipher cipher,
       IdGenerator idGenerator,
       Time time) {
-    this.sharingEnabled = sharingEnabled;
+    this.sharingEnabled = secretKey.isPresent();
     this.store = store;
     this.cipher = cipher;
     this.idGenerator = idGenerator;

@@ -1,5 +1,7 @@
 package org.failoverdashboard.access.internal.sessions;
 
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -18,12 +20,14 @@ import org.failoverdashboard.common.secrets.SecretCipher;
  * Generates, encrypts and decrypts signing key pairs. Both halves are encrypted together, which
  * also protects the public key from tampering.
  */
+@Dependent
 final class SigningKeyCipher {
   private static final String ALGORITHM = "EC";
   private static final String CURVE = "secp256r1";
 
   private final SecretCipher secretCipher;
 
+  @Inject
   SigningKeyCipher(SecretCipher secretCipher) {
     this.secretCipher = secretCipher;
   }

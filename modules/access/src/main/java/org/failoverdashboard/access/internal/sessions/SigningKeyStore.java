@@ -12,6 +12,7 @@ import java.util.function.Function;
 
 /** Stores token signing keys in the control database. */
 @ApplicationScoped
+@Transactional
 public class SigningKeyStore implements SharedSigningKeys.Store {
   /** Must differ from all other advisory lock ids in the control database. */
   private static final long ADVISORY_LOCK_ID = 0x746F_6B65_6E73L;
@@ -20,33 +21,26 @@ public class SigningKeyStore implements SharedSigningKeys.Store {
   private EntityManager entityManager;
 
   @Override
-  @Transactional
   public List<SigningKeyEntity> all() {
-    return findAllRows();
+    return entityManager
+        .createQuery("select k from SigningKeyEntity k", SigningKeyEntity.class)
+        .getResultList();
   }
 
   @Override
-  @Transactional
   public void add(Function<List<SigningKeyEntity>, Optional<SigningKeyEntity>> nextKeyFactory) {
     entityManager
         .createNativeQuery("select cast(pg_advisory_xact_lock(:lock) as text)")
         .setParameter("lock", ADVISORY_LOCK_ID)
         .getSingleResult();
-    nextKeyFactory.apply(findAllRows()).ifPresent(entityManager::persist);
+    nextKeyFactory.apply(all()).ifPresent(entityManager::persist);
   }
 
   @Override
-  @Transactional
   public void remove(Set<UUID> ids) {
     entityManager
         .createQuery("delete from SigningKeyEntity k where k.id in :ids")
         .setParameter("ids", ids)
         .executeUpdate();
-  }
-
-  private List<SigningKeyEntity> findAllRows() {
-    return entityManager
-        .createQuery("select k from SigningKeyEntity k", SigningKeyEntity.class)
-        .getResultList();
   }
 }

@@ -22,6 +22,8 @@ import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.SessionService.OidcSession;
 import org.failoverdashboard.access.api.SessionService.ProviderLogout;
 import org.failoverdashboard.access.domain.RefreshToken;
+import org.failoverdashboard.access.internal.sessions.SessionRepository.NewSession;
+import org.failoverdashboard.access.internal.sessions.SessionRepository.TokenUseResult;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
@@ -94,7 +96,7 @@ public final class StoredSessionService implements SessionService {
 
   @Override
   public SessionRenewal.Renewed begin(Identity identity, SessionClient client) {
-    SessionRepository.NewSession newSession = createSession(identity, MAX_LIFETIME, client);
+    NewSession newSession = createSession(identity, MAX_LIFETIME, client);
     RefreshToken first = RefreshToken.first(random, key);
     queryRepository(
         "Cannot store a new session", () -> repository.begin(newSession, first.hash(), null));
@@ -107,7 +109,7 @@ public final class StoredSessionService implements SessionService {
       Duration lifetime,
       @Nullable OidcSession oidcSession,
       SessionClient client) {
-    SessionRepository.NewSession newSession =
+    NewSession newSession =
         createSession(
             identity, lifetime.compareTo(MAX_LIFETIME) < 0 ? lifetime : MAX_LIFETIME, client);
     RefreshToken first = RefreshToken.first(random, key);
@@ -116,12 +118,11 @@ public final class StoredSessionService implements SessionService {
     return new SessionRenewal.Renewed(newSession.session(), first.text());
   }
 
-  private SessionRepository.NewSession createSession(
-      Identity identity, Duration lifetime, SessionClient client) {
+  private NewSession createSession(Identity identity, Duration lifetime, SessionClient client) {
     Instant now = time.now();
     Session session =
         new Session(idGenerator.next(), identity.name(), identity.stamp(), now.plus(lifetime));
-    return new SessionRepository.NewSession(session, client, now);
+    return new NewSession(session, client, now);
   }
 
   @Override
@@ -158,11 +159,11 @@ public final class StoredSessionService implements SessionService {
       return new SessionRenewal.Refused();
     }
     return reachable.getAsBoolean()
-        ? queryRepository(presentedToken.get(), client)
+        ? useToken(presentedToken.get(), client)
         : new SessionRenewal.DatabaseUnavailable();
   }
 
-  private SessionRenewal queryRepository(RefreshToken presentedToken, SessionClient client) {
+  private SessionRenewal useToken(RefreshToken presentedToken, SessionClient client) {
     RefreshToken next = presentedToken.next(key);
     try {
       return repository
@@ -176,7 +177,7 @@ public final class StoredSessionService implements SessionService {
   }
 
   private SessionRenewal toRenewal(
-      SessionRepository.TokenUseResult tokenUseResult,
+      TokenUseResult tokenUseResult,
       RefreshToken presentedToken,
       RefreshToken next,
       String address) {

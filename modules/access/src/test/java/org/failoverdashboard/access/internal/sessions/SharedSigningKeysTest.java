@@ -121,7 +121,7 @@ class SharedSigningKeysTest {
 
   private SharedSigningKeys createInstance(String secret) {
     return new SharedSigningKeys(
-        true,
+        Optional.of(secret),
         rows,
         new SigningKeyCipher(new Prefixed(secret)),
         () -> new UUID(0, ids.incrementAndGet()),
