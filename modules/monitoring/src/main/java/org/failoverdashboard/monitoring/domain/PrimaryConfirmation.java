@@ -1,5 +1,6 @@
 package org.failoverdashboard.monitoring.domain;
 
+import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -36,23 +37,10 @@ final class PrimaryConfirmation {
             .isPresent()) {
       return view;
     }
-    return new NodeView(
-        view.id(),
-        view.name(),
-        view.region(),
-        view.role(),
-        NodeState.UNKNOWN,
-        UNCONFIRMED_DETAIL,
-        view.timeline(),
-        view.position(),
-        view.replayed(),
-        view.sender(),
-        view.lagBytes(),
-        view.lagTime(),
-        view.roundTrip(),
-        view.lastAnswerAt(),
-        before != null && before.state() == NodeState.UNKNOWN ? before.since() : view.since(),
-        view.simulated());
+    Instant since =
+        before != null && before.state() == NodeState.UNKNOWN ? before.since() : view.since();
+    return view.copyWith(
+        NodeState.UNKNOWN, UNCONFIRMED_DETAIL, view.lagTime(), since, view.simulated(), null, null);
   }
 
   private static boolean isConfirmed(

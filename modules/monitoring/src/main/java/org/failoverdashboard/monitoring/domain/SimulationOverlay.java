@@ -6,6 +6,7 @@ import java.util.List;
 import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
 import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.LagAnalysis;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.jspecify.annotations.Nullable;
@@ -114,24 +115,8 @@ public final class SimulationOverlay {
       Simulation simulation) {
     SimulatedFault fault = simulation.fault();
     boolean streaming = state == node.state() || state == NodeState.LAGGING;
-    return new NodeView(
-        node.id(),
-        node.name(),
-        node.region(),
-        node.role(),
-        state,
-        detail,
-        node.timeline(),
-        node.position(),
-        node.replayed(),
-        node.sender(),
-        node.lagBytes(),
-        lagTime,
-        node.roundTrip(),
-        node.lastAnswerAt(),
-        node.since(),
-        fault,
-        streaming ? node.lagAnalysis() : null,
-        node.walBytesPerSecond());
+    LagAnalysis analysis = streaming ? node.lagAnalysis() : null;
+    return node.copyWith(
+        state, detail, lagTime, node.since(), fault, analysis, node.walBytesPerSecond());
   }
 }

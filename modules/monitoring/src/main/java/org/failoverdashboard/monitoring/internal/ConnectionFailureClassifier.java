@@ -11,6 +11,7 @@ import java.security.GeneralSecurityException;
 import java.sql.SQLException;
 import java.util.Locale;
 import javax.net.ssl.SSLException;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.domain.NodeException;
@@ -97,7 +98,7 @@ final class ConnectionFailureClassifier {
       }
     }
     // The verifier's class name appears in every translation of the message.
-    return firstMessageLine(failure).contains("PgjdbcHostnameVerifier");
+    return Sql.errorSummary(failure).contains("PgjdbcHostnameVerifier");
   }
 
   /** "Network is unreachable" also has this class, and proves nothing about the server. */
@@ -122,7 +123,7 @@ final class ConnectionFailureClassifier {
       return FailureKind.AUTHENTICATION;
     }
     return switch (state) {
-      case "57P03" -> classifyMessage(firstMessageLine(failure));
+      case "57P03" -> classifyMessage(Sql.errorSummary(failure));
       case "57P01", "57P02" -> FailureKind.SHUTTING_DOWN;
       case "53300" -> FailureKind.TOO_MANY_CONNECTIONS;
       case "08P01", "08004" -> FailureKind.NOT_POSTGRESQL;
@@ -151,7 +152,7 @@ final class ConnectionFailureClassifier {
           UNROUTABLE,
           UNRESOLVED ->
           kind.description();
-      case UNTRUSTED -> kind.description() + ": " + firstMessageLine(failure);
+      case UNTRUSTED -> kind.description() + ": " + Sql.errorSummary(failure);
       case CONNECTION_LOST,
           STARTING_UP,
           STARTING_OR_STOPPING,
@@ -161,11 +162,7 @@ final class ConnectionFailureClassifier {
           NO_PASSWORD,
           NOT_POSTGRESQL,
           ERROR ->
-          firstMessageLine(failure);
+          Sql.errorSummary(failure);
     };
-  }
-
-  private static String firstMessageLine(SQLException failure) {
-    return String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
   }
 }

@@ -2,6 +2,7 @@ package org.failoverdashboard.monitoring.internal;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.domain.KeepaliveRequester;
@@ -54,18 +56,7 @@ final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
 
   @Override
   public @Nullable String timeout(Node standby) throws NodeException, InterruptedException {
-    return withStatement(
-            standby,
-            statement -> {
-              try (ResultSet row = statement.executeQuery(CONFIGURED_TIMEOUT_SQL)) {
-                boolean configured = row.next();
-                if (configured && row.getBoolean(3)) {
-                  throw new SQLException("its configuration cannot be read: " + row.getString(2));
-                }
-                return Optional.ofNullable(configured ? row.getString(1) : null);
-              }
-            })
-        .orElse(null);
+    return run(standby, JdbcReceiverTimeouts::readTimeout).orElse(null);
   }
 
   @Override
@@ -105,25 +96,29 @@ final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
   }
 
   private void execute(Node standby, String sql) throws NodeException, InterruptedException {
-    withStatement(standby, statement -> statement.execute(sql));
+    run(
+        standby,
+        connection -> {
+          Sql.execute(connection, sql);
+          return sql;
+        });
   }
 
-  @FunctionalInterface
-  private interface Question<T> {
-    T ask(Statement statement) throws SQLException;
+  private static Optional<String> readTimeout(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(CONFIGURED_TIMEOUT_SQL)) {
+      boolean configured = row.next();
+      if (configured && row.getBoolean(3)) {
+        throw new SQLException("its configuration cannot be read: " + row.getString(2));
+      }
+      return Optional.ofNullable(configured ? row.getString(1) : null);
+    }
   }
 
-  private <T> T withStatement(Node standby, Question<T> question)
+  private <T> T run(Node standby, NodeConnections.Work<T> work)
       throws NodeException, InterruptedException {
     try {
-      return connections.with(
-          standby,
-          QUERY_TIMEOUT,
-          connection -> {
-            try (Statement statement = connection.createStatement()) {
-              return question.ask(statement);
-            }
-          });
+      return connections.with(standby, QUERY_TIMEOUT, work);
     } catch (SQLException failure) {
       throw JdbcProbeSessions.translateFailure(failure);
     }

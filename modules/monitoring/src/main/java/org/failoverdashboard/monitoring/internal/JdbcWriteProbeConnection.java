@@ -1,14 +1,13 @@
 package org.failoverdashboard.monitoring.internal;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck.Result;
@@ -116,12 +115,11 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
     connection = newConnection;
     connectedNode = primary;
     newConnection.setNetworkTimeout(Runnable::run, 0);
-    try (Statement statement = newConnection.createStatement()) {
-      long timeout = policy.writeStallLimit().multipliedBy(2).toMillis();
-      statement.execute(
-          "set statement_timeout = %d; set work_mem = '64kB'; set temp_tablespaces = ''"
-              .formatted(timeout));
-    }
+    long timeout = policy.writeStallLimit().multipliedBy(2).toMillis();
+    Sql.execute(
+        newConnection,
+        "set statement_timeout = %d; set work_mem = '64kB'; set temp_tablespaces = ''"
+            .formatted(timeout));
     return newConnection;
   }
 
@@ -204,13 +202,9 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
       }
     }
 
-    private String queryWaitEvent(Connection controlConnection) throws SQLException {
-      try (PreparedStatement statement = controlConnection.prepareStatement(WAIT_EVENT_SQL)) {
-        statement.setInt(1, backendPid);
-        try (ResultSet row = statement.executeQuery()) {
-          return row.next() ? row.getString(1) : WriteProbe.CLIENT_WAIT_PREFIX;
-        }
-      }
+    private String queryWaitEvent(Connection control) throws SQLException {
+      String event = Sql.first(control, WAIT_EVENT_SQL, row -> row.getString(1), backendPid);
+      return event == null ? WriteProbe.CLIENT_WAIT_PREFIX : event;
     }
 
     /** The driver sends the cancel request over a separate connection. */

@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.toSet;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -19,6 +18,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.tasks.PeriodicTask;
 import org.failoverdashboard.common.tasks.PeriodicTaskRunner;
 import org.failoverdashboard.common.threads.LoopProgress;
@@ -159,14 +159,11 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     monitors.values().forEach(ClusterMonitor::reevaluate);
   }
 
-  /** Exercises all control connections, so that a failover does not wait for a login. */
-  void warmConnections() {
-    warmConnections(failoverNodes());
-  }
-
-  /** Exercises the control connections of the next batch of nodes. */
+  /** Exercises the next batch of control connections, so that a failover needs no login. */
   void warmConnections(RoundRobinBatcher roundRobinBatcher) {
-    warmConnections(roundRobinBatcher.next(failoverNodes(), Node::id));
+    for (Node node : roundRobinBatcher.next(failoverNodes(), Node::id)) {
+      startThread("warm-" + node.name(), () -> warmConnections(node));
+    }
   }
 
   /** Skips single-node clusters, which cannot fail over. */
@@ -176,12 +173,6 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
         .filter(nodes -> nodes.size() > 1)
         .flatMap(List::stream)
         .toList();
-  }
-
-  private void warmConnections(Collection<Node> nodes) {
-    for (Node node : nodes) {
-      startThread("warm-" + node.name(), () -> warmConnections(node));
-    }
   }
 
   /**
@@ -383,43 +374,32 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
 
   @Override
   public void recordStreaming(ClusterId cluster, NodeId standby, HostPort from) {
-    ClusterMonitor clusterMonitor = monitors.get(cluster);
-    if (clusterMonitor != null) {
-      clusterMonitor.recordStreaming(standby, from);
-    }
+    monitor(cluster).ifPresent(monitor -> monitor.recordStreaming(standby, from));
   }
 
   @Override
   public void recordWriteCheck(ClusterId cluster, NodeId node, @Nullable WriteCheck check) {
-    ClusterMonitor clusterMonitor = monitors.get(cluster);
-    if (clusterMonitor != null) {
-      clusterMonitor.recordWriteCheck(node, check);
-    }
+    monitor(cluster).ifPresent(monitor -> monitor.recordWriteCheck(node, check));
   }
 
   @Override
   public void setFormerPrimaries(ClusterId cluster, Set<NodeId> nodes) {
-    ClusterMonitor clusterMonitor = monitors.get(cluster);
-    if (clusterMonitor != null) {
-      clusterMonitor.setFormerPrimaries(nodes);
-    }
+    monitor(cluster).ifPresent(monitor -> monitor.setFormerPrimaries(nodes));
   }
 
   @Override
   public void setRejoinFailures(ClusterId cluster, List<RejoinFailure> failures) {
-    ClusterMonitor monitor = monitors.get(cluster);
-    if (monitor != null) {
-      monitor.setRejoinFailures(failures);
-    }
+    monitor(cluster).ifPresent(monitor -> monitor.setRejoinFailures(failures));
   }
 
   @Override
   public void setExternallyManaged(ClusterId cluster, boolean external) {
     keepaliveRequester.setExternallyManaged(cluster, external);
-    ClusterMonitor clusterMonitor = monitors.get(cluster);
-    if (clusterMonitor != null) {
-      clusterMonitor.setExternallyManaged(external);
-    }
+    monitor(cluster).ifPresent(monitor -> monitor.setExternallyManaged(external));
+  }
+
+  private Optional<ClusterMonitor> monitor(ClusterId cluster) {
+    return Optional.ofNullable(monitors.get(cluster));
   }
 
   /** Records only successful probes. Only the node's own monitor reports failures. */
@@ -458,7 +438,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
 
   @Override
   public Optional<ClusterObserved> cluster(ClusterId id) {
-    return Optional.ofNullable(monitors.get(id)).map(ClusterMonitor::current);
+    return monitor(id).map(ClusterMonitor::current);
   }
 
   @Override
@@ -499,8 +479,8 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
 
     @Override
     public ServerState on(Connection connection) throws SQLException {
-      try (Statement statement = connection.createStatement()) {
-        statement.execute(WARM_UP_SQL);
+      try {
+        Sql.execute(connection, WARM_UP_SQL);
       } catch (SQLException plpgsqlMissing) {
         // PL/pgSQL was dropped. The failover steps also work without it.
       }

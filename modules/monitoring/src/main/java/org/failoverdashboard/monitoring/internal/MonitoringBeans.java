@@ -1,14 +1,12 @@
 package org.failoverdashboard.monitoring.internal;
 
-import jakarta.annotation.Resource;
-import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
+import java.util.concurrent.ThreadFactory;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.settings.Setting;
-import org.failoverdashboard.common.threads.ManagedThreads;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.ProbeProgress;
@@ -24,8 +22,6 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 /** CDI producers for the monitoring services. */
 @ApplicationScoped
 class MonitoringBeans {
-  @Resource(lookup = ManagedThreads.VIRTUAL)
-  private ManagedThreadFactory threads;
 
   @Produces
   @Singleton
@@ -35,6 +31,7 @@ class MonitoringBeans {
       Event<ClusterViewChanged> changed,
       Event<DomainEvent> domainEvents,
       @Setting.Value(Setting.INSTANCE) String instanceName,
+      ThreadFactory threads,
       IdGenerator idGenerator,
       Time time) {
     ClusterMonitor.Events events =
@@ -54,7 +51,7 @@ class MonitoringBeans {
 
   @Produces
   @Singleton
-  MonitoringService watching(MonitoringAssembly monitoring) {
+  MonitoringService monitoringService(MonitoringAssembly monitoring) {
     return monitoring.monitors();
   }
 

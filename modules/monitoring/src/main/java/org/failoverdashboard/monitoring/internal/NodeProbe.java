@@ -1,5 +1,7 @@
 package org.failoverdashboard.monitoring.internal;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -242,9 +244,9 @@ final class NodeProbe {
     for (@Nullable String[] row : (@Nullable String[][]) rows.getArray()) {
       senders.add(
           new Sender(
-              nullToEmpty(row[0]),
-              nullToEmpty(row[1]),
-              nullToEmpty(row[2]),
+              requireNonNullElse(row[0], ""),
+              requireNonNullElse(row[1], ""),
+              requireNonNullElse(row[2], ""),
               parseLsn(row[3]),
               parseLsn(row[4]),
               parseLsn(row[5]),
@@ -252,10 +254,6 @@ final class NodeProbe {
               row[7] == null ? null : Duration.of(Long.parseLong(row[7]), ChronoUnit.MICROS)));
     }
     return senders;
-  }
-
-  private static String nullToEmpty(@Nullable String value) {
-    return value == null ? "" : value;
   }
 
   private static Lsn parseLsn(@Nullable String text) {

@@ -4,15 +4,14 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.spec.InvalidKeySpecException;
 import java.time.Duration;
 import java.util.HexFormat;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.failoverdashboard.common.secrets.Sha256;
 
 /**
  * Caches SCRAM salted passwords for monitored servers. Deriving one takes thousands of hashes,
@@ -32,7 +31,7 @@ final class SaltedPasswordCache {
   /** Derives a key, at the cost of thousands of hashes. */
   @FunctionalInterface
   interface Derivation {
-    SecretKey of(PBEKeySpec password) throws GeneralSecurityException;
+    SecretKey of(PBEKeySpec password) throws InvalidKeySpecException;
   }
 
   /** Runs a server login on this thread with the cache enabled. */
@@ -44,7 +43,7 @@ final class SaltedPasswordCache {
   static SecretKey key(PBEKeySpec password, Derivation derivation) throws InvalidKeySpecException {
     return CURRENT_CACHE.isBound()
         ? CURRENT_CACHE.get().lookUpOrDerive(password, derivation)
-        : derive(password, derivation);
+        : derivation.of(password);
   }
 
   int size() {
@@ -60,36 +59,21 @@ final class SaltedPasswordCache {
     if (before != null) {
       return before;
     }
-    SecretKey derivedKey = derive(password, derivation);
+    SecretKey derivedKey = derivation.of(password);
     SecretKey keyCopy = new SecretKeySpec(derivedKey.getEncoded(), derivedKey.getAlgorithm());
     keys.put(name, keyCopy);
     return keyCopy;
   }
 
-  private static SecretKey derive(PBEKeySpec password, Derivation derivation)
-      throws InvalidKeySpecException {
-    try {
-      return derivation.of(password);
-    } catch (InvalidKeySpecException invalidSpec) {
-      throw invalidSpec;
-    } catch (GeneralSecurityException unexpected) {
-      throw new InvalidKeySpecException("The key cannot be derived.", unexpected);
-    }
-  }
-
   private static String cacheKey(PBEKeySpec password) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      digest.update(password.getSalt());
-      digest.update(
-          ByteBuffer.allocate(2 * Integer.BYTES)
-              .putInt(password.getIterationCount())
-              .putInt(password.getKeyLength())
-              .array());
-      String secret = String.valueOf(password.getPassword());
-      return HexFormat.of().formatHex(digest.digest(secret.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException unexpected) {
-      throw new IllegalStateException("This Java runtime does not support SHA-256.", unexpected);
-    }
+    MessageDigest digest = Sha256.digest();
+    digest.update(password.getSalt());
+    digest.update(
+        ByteBuffer.allocate(2 * Integer.BYTES)
+            .putInt(password.getIterationCount())
+            .putInt(password.getKeyLength())
+            .array());
+    String secret = String.valueOf(password.getPassword());
+    return HexFormat.of().formatHex(digest.digest(secret.getBytes(StandardCharsets.UTF_8)));
   }
 }

@@ -29,8 +29,8 @@ final class ScramProvider extends Provider {
         new Service(
             this, SERVICE_TYPE, ALGORITHM, Derivation.class.getName(), List.of(), Map.of()) {
           @Override
-          public Object newInstance(Object parameter) {
-            return new Derivation(platformProvider);
+          public Object newInstance(Object parameter) throws NoSuchAlgorithmException {
+            return new Derivation(SecretKeyFactory.getInstance(ALGORITHM, platformProvider));
           }
         });
   }
@@ -53,44 +53,28 @@ final class ScramProvider extends Provider {
   }
 
   private static final class Derivation extends SecretKeyFactorySpi {
-    private final Provider platformProvider;
+    private final SecretKeyFactory factory;
 
-    Derivation(Provider platformProvider) {
-      this.platformProvider = platformProvider;
+    Derivation(SecretKeyFactory factory) {
+      this.factory = factory;
     }
 
     @Override
     protected SecretKey engineGenerateSecret(KeySpec spec) throws InvalidKeySpecException {
       return spec instanceof PBEKeySpec password
-          ? SaltedPasswordCache.key(password, keySpec -> factory().generateSecret(keySpec))
-          : requireFactory().generateSecret(spec);
+          ? SaltedPasswordCache.key(password, factory::generateSecret)
+          : factory.generateSecret(spec);
     }
 
     @Override
     protected KeySpec engineGetKeySpec(SecretKey key, Class<?> type)
         throws InvalidKeySpecException {
-      return requireFactory().getKeySpec(key, type);
+      return factory.getKeySpec(key, type);
     }
 
     @Override
     protected SecretKey engineTranslateKey(SecretKey key) throws InvalidKeyException {
-      try {
-        return factory().translateKey(key);
-      } catch (NoSuchAlgorithmException missingAlgorithm) {
-        throw new InvalidKeyException(missingAlgorithm);
-      }
-    }
-
-    private SecretKeyFactory requireFactory() throws InvalidKeySpecException {
-      try {
-        return factory();
-      } catch (NoSuchAlgorithmException missingAlgorithm) {
-        throw new InvalidKeySpecException(missingAlgorithm);
-      }
-    }
-
-    private SecretKeyFactory factory() throws NoSuchAlgorithmException {
-      return SecretKeyFactory.getInstance(ALGORITHM, platformProvider);
+      return factory.translateKey(key);
     }
   }
 }

@@ -11,6 +11,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
@@ -96,7 +97,7 @@ class MonitorRegistryIT {
   @ParameterizedTest
   @EnumSource(PostgresServer.StopMode.class)
   void distinguishesAnOrderlyShutdownFromACrash(PostgresServer.StopMode mode) {
-    monitored.monitorRegistry.warmConnections();
+    monitored.monitorRegistry.warmConnections(new RoundRobinBatcher(1));
     monitored.await(_ -> countMonitorSessions(monitored.primary()) >= 2);
     long stoppedAt = monitored.resetAndMarkTime();
     monitored.primary().server().stop(mode);

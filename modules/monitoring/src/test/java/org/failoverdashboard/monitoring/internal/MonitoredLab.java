@@ -11,6 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.PostgresServer;
@@ -84,7 +85,7 @@ final class MonitoredLab implements AutoCloseable {
             "test",
             time);
     monitorRegistry.reconcile();
-    monitorRegistry.warmConnections();
+    monitorRegistry.warmConnections(new RoundRobinBatcher(1));
     var _ =
         timers.scheduleAtFixedRate(monitorRegistry::reevaluate, 250, 250, TimeUnit.MILLISECONDS);
   }

@@ -253,8 +253,7 @@ public record ClusterObservations(
 
   /** Returns a copy with the result of a test write on a node. */
   public ClusterObservations withWriteCheck(NodeId id, @Nullable WriteCheck check) {
-    return mapNodes(
-        observed -> observed.node().id().equals(id) ? observed.withWriteCheck(check) : observed);
+    return mapNode(id, observed -> observed.withWriteCheck(check));
   }
 
   /** No transaction ID is left (PostgreSQL manual, 24.1.5). */
@@ -277,28 +276,27 @@ public record ClusterObservations(
 
   /** Returns a copy in which the standby is known to stream from the given address. */
   public ClusterObservations withStreaming(NodeId id, HostPort from, long atNanos) {
-    return mapNodes(observed ->
-        observed.node().id().equals(id) ? observed.withStreaming(from, atNanos) : observed);
+    return mapNode(id, observed -> observed.withStreaming(from, atNanos));
   }
 
   /** Returns a copy with a node's timeline history. */
   public ClusterObservations withHistory(NodeId id, TimelineHistory history) {
-    return mapNodes(
-        observed -> observed.node().id().equals(id) ? observed.withHistory(history) : observed);
+    return mapNode(id, observed -> observed.withHistory(history));
   }
 
   /** Returns the observations after an attempt to open a new connection; null means success. */
   public ClusterObservations connectChecked(NodeId id, ProbeResult.@Nullable Failed failure) {
-    return mapNodes(observed ->
-        observed.node().id().equals(id)
-            ? observed.withWriteStatus(observed.writes().withConnectResult(failure))
-            : observed);
+    return mapNode(
+        id, observed -> observed.withWriteStatus(observed.writes().withConnectResult(failure)));
   }
 
   /** Returns the observations without anything that a node has reported so far. */
   public ClusterObservations forgetting(NodeId id) {
-    return mapNodes(observed ->
-        observed.node().id().equals(id) ? NodeObservations.none(observed.node()) : observed);
+    return mapNode(id, observed -> NodeObservations.none(observed.node()));
+  }
+
+  private ClusterObservations mapNode(NodeId id, UnaryOperator<NodeObservations> change) {
+    return mapNodes(node -> node.node().id().equals(id) ? change.apply(node) : node);
   }
 
   private ClusterObservations mapNodes(UnaryOperator<NodeObservations> change) {

@@ -148,45 +148,28 @@ public record NodeObservations(
           nextOutageEnd(mergedObservation));
     }
     long sinceNanos = unusableSinceNanos == null ? observation.atNanos() : unusableSinceNanos;
-    return new NodeObservations(
-        node,
-        observation,
-        lastAnswer,
-        sinceNanos,
-        lastHeard,
-        lastStreamingNanos,
-        WriteStatus.UNKNOWN,
-        history,
-        nextRejectedNanos(observation),
-        rise,
-        streamingSinceNanos,
-        comeback);
+    return withoutResponse(observation, sinceNanos, nextRejectedNanos(observation));
   }
 
   /** Returns a copy in which the node failed at the given time. Its last state is kept. */
   public NodeObservations lost(long atNanos) {
-    return new NodeObservations(
-        node,
-        null,
-        lastAnswer,
-        atNanos,
-        lastHeard,
-        lastStreamingNanos,
-        WriteStatus.UNKNOWN,
-        history,
-        rejectedNanos,
-        rise,
-        streamingSinceNanos,
-        comeback);
+    return withoutResponse(null, atNanos, rejectedNanos);
   }
 
   /** Returns a copy whose current state is unknown until the next probe. */
   NodeObservations awaitingProbe() {
+    return withoutResponse(null, null, rejectedNanos);
+  }
+
+  private NodeObservations withoutResponse(
+      @Nullable Observation latest,
+      @Nullable Long unusableSinceNanos,
+      @Nullable Long rejectedNanos) {
     return new NodeObservations(
         node,
-        null,
+        latest,
         lastAnswer,
-        null,
+        unusableSinceNanos,
         lastHeard,
         lastStreamingNanos,
         WriteStatus.UNKNOWN,
@@ -207,20 +190,10 @@ public record NodeObservations(
     if (concurrentWrites == rise.beside() && independent == rise.apart()) {
       return this;
     }
-    return new NodeObservations(
-        node,
-        latest,
-        lastAnswer,
-        unusableSinceNanos,
-        lastHeard,
-        lastStreamingNanos,
-        writes,
-        history,
-        rejectedNanos,
+    ObservedPromotion promotion =
         new ObservedPromotion(
-            rise.standby(), rise.wasStandby(), rise.sinceNanos(), concurrentWrites, independent),
-        streamingSinceNanos,
-        comeback);
+            rise.standby(), rise.wasStandby(), rise.sinceNanos(), concurrentWrites, independent);
+    return copyWith(node, writes, history, promotion);
   }
 
   /** False for a returning former primary, which started after its successor was promoted. */
@@ -246,19 +219,7 @@ public record NodeObservations(
 
   /** Returns a copy with a changed inventory entry. */
   public NodeObservations with(Node newNode) {
-    return new NodeObservations(
-        newNode,
-        latest,
-        lastAnswer,
-        unusableSinceNanos,
-        lastHeard,
-        lastStreamingNanos,
-        writes,
-        history,
-        rejectedNanos,
-        rise,
-        streamingSinceNanos,
-        comeback);
+    return copyWith(newNode, writes, history, rise);
   }
 
   private @Nullable OutageEnd nextOutageEnd(Observation response) {
@@ -379,23 +340,19 @@ public record NodeObservations(
   }
 
   NodeObservations withWriteStatus(WriteStatus newStatus) {
-    return new NodeObservations(
-        node,
-        latest,
-        lastAnswer,
-        unusableSinceNanos,
-        lastHeard,
-        lastStreamingNanos,
-        newStatus,
-        history,
-        rejectedNanos,
-        rise,
-        streamingSinceNanos,
-        comeback);
+    return copyWith(node, newStatus, history, rise);
   }
 
   /** Returns a copy with the given timeline history. */
   NodeObservations withHistory(TimelineHistory newHistory) {
+    return copyWith(node, writes, newHistory, rise);
+  }
+
+  private NodeObservations copyWith(
+      Node node,
+      WriteStatus writes,
+      @Nullable TimelineHistory history,
+      @Nullable ObservedPromotion rise) {
     return new NodeObservations(
         node,
         latest,
@@ -404,7 +361,7 @@ public record NodeObservations(
         lastHeard,
         lastStreamingNanos,
         writes,
-        newHistory,
+        history,
         rejectedNanos,
         rise,
         streamingSinceNanos,

@@ -87,6 +87,18 @@ public record NodeView(
   }
 
   public NodeView withTrends(@Nullable LagAnalysis analysis, @Nullable Long walRate) {
+    return copyWith(state, detail, lagTime, since, simulated, analysis, walRate);
+  }
+
+  /** Returns a copy with the same identity and probe results, but another interpretation. */
+  public NodeView copyWith(
+      NodeState state,
+      String detail,
+      @Nullable Duration lagTime,
+      Instant since,
+      @Nullable SimulatedFault simulated,
+      @Nullable LagAnalysis lagAnalysis,
+      @Nullable Long walBytesPerSecond) {
     return new NodeView(
         id,
         name,
@@ -104,8 +116,8 @@ public record NodeView(
         lastAnswerAt,
         since,
         simulated,
-        analysis,
-        walRate);
+        lagAnalysis,
+        walBytesPerSecond);
   }
 
   /** Returns the lag by stage, which totals at most {@link #lagBytes}; null if that is unknown. */

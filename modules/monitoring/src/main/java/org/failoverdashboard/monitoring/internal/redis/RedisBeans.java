@@ -1,7 +1,5 @@
 package org.failoverdashboard.monitoring.internal.redis;
 
-import jakarta.annotation.Resource;
-import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
@@ -10,8 +8,8 @@ import jakarta.enterprise.inject.Typed;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
 import org.failoverdashboard.common.settings.Setting;
-import org.failoverdashboard.common.threads.ManagedThreads;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
@@ -21,12 +19,11 @@ import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.internal.redis.ViewWriteQueue.ViewChangeFilter;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
+import org.redisson.api.RedissonClient;
 
 /** CDI producers and listeners for sharing state through Redis. */
 @ApplicationScoped
 class RedisBeans {
-  @Resource(lookup = ManagedThreads.VIRTUAL)
-  private ManagedThreadFactory threads;
 
   @Produces
   @Singleton
@@ -34,13 +31,15 @@ class RedisBeans {
       @Setting.Value(Setting.REDIS_URL) String url,
       @Setting.Value(Setting.REDIS_CA_FILE) Optional<String> caFile,
       MonitoringService monitoring,
+      ThreadFactory threads,
       Time time) {
-    return RedisLiveStore.create(url, caFile.map(Path::of), monitoring, threads, time);
+    RedissonClient redis = RedisClientFactory.create(RedisUrl.parse(url), caFile.map(Path::of));
+    return new RedisLiveStore(redis, monitoring, threads, time);
   }
 
   @Produces
   @Singleton
-  SharedCounters counts(RedisLiveStore store, Time time) {
+  SharedCounters counters(RedisLiveStore store, Time time) {
     return store.counters(time);
   }
 
@@ -48,10 +47,11 @@ class RedisBeans {
   @Produces
   @Singleton
   @Typed({PeerViewCache.class, PeerViews.class})
-  PeerViewCache sights(
+  PeerViewCache peerViews(
       MonitoringService monitoring,
       Inventory inventory,
       Event<PeerViewChanged> changed,
+      ThreadFactory threads,
       Time time) {
     return new PeerViewCache(
         monitoring.instanceName(),

@@ -2,9 +2,7 @@ package org.failoverdashboard.monitoring.internal.redis;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -71,17 +69,6 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
       String url, MonitoringService monitoring, ThreadFactory threads, Time time) {
     return new RedisLiveStore(
         RedisClientFactory.create(RedisUrl.parse(url)), monitoring, threads, time);
-  }
-
-  /** Creates a store that trusts the CAs in the given PEM file, if there is one. */
-  static RedisLiveStore create(
-      String url,
-      Optional<Path> caFile,
-      MonitoringService monitoring,
-      ThreadFactory threads,
-      Time time) {
-    return new RedisLiveStore(
-        RedisClientFactory.create(RedisUrl.parse(url), caFile), monitoring, threads, time);
   }
 
   public void start() {

@@ -16,6 +16,7 @@ import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
@@ -226,15 +227,10 @@ final class RunningSimulations implements FaultSimulationService {
                     "real", simulation.real())));
   }
 
-  @FunctionalInterface
-  private interface Question<T> {
-    T ask() throws SQLException;
-  }
-
-  private <T> T query(Question<T> question) {
+  private <T> T query(SqlErrors.Query<T> query) {
     dependencies.control().requireMigrated();
     try {
-      return question.ask();
+      return query.run();
     } catch (SQLException e) {
       throw new ControlDatabaseException("The control database is unavailable.", e);
     }

@@ -1,17 +1,18 @@
 package org.failoverdashboard.monitoring.internal.simulation;
 
-import jakarta.annotation.Resource;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.Typed;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.common.tasks.PeriodicTask;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
@@ -19,17 +20,20 @@ import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService.Si
 import org.failoverdashboard.monitoring.internal.simulation.RunningSimulations.SimulationDependencies;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 
-/** CDI producer for the fault simulation service. */
+/** CDI producers for the fault simulation service and its periodic refresh. */
 @ApplicationScoped
 class SimulationBeans {
-  @Resource(lookup = "jdbc/control", shareable = false)
-  private DataSource database;
+  @Produces
+  static PeriodicTask refresh(RunningSimulations simulations) {
+    return new PeriodicTask("refresh-simulations", Duration.ofSeconds(1), simulations::refresh);
+  }
 
   /** {@code FAILOVER_LAB_CONTROL} is set only for an instance that a lab starts. */
   @Produces
   @Singleton
   @Typed({RunningSimulations.class, FaultSimulationService.class})
   RunningSimulations simulations(
+      DataSource database,
       ControlDatabase control,
       Inventory inventory,
       @Setting.Value(Setting.LAB_CONTROL) Optional<String> labControlFile,

@@ -82,7 +82,7 @@ final class SimulationStore {
             validatedSimulation.fault().name(),
             validatedSimulation.target().word(),
             validatedSimulation.lag().toMillis(),
-            toJson(places),
+            JSON.valueToTree(places).toString(),
             validatedSimulation.reason(),
             actor.kind(),
             actor.name(),
@@ -124,14 +124,6 @@ final class SimulationStore {
         new Actor(row.getString("by_kind"), row.getString("by_name")),
         row.getString("reason"),
         parsePlaces(row.getString("places")));
-  }
-
-  private static String toJson(List<Simulation.Place> places) {
-    try {
-      return JSON.writeValueAsString(places);
-    } catch (JsonProcessingException unexpected) {
-      throw new IllegalStateException("Cannot serialize the nodes of a simulation", unexpected);
-    }
   }
 
   private static List<Simulation.Place> parsePlaces(String json) throws SQLException {

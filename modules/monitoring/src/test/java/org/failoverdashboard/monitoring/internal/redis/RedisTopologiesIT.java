@@ -82,7 +82,11 @@ class RedisTopologiesIT {
     RedissonClient reader = RedisClientFactory.create(RedisUrl.parse(url), caFile);
     AtomicInteger messageCount = new AtomicInteger();
     try (RedisLiveStore store =
-        RedisLiveStore.create(url, caFile, monitoring, Thread.ofVirtual().factory(), time)) {
+        new RedisLiveStore(
+            RedisClientFactory.create(RedisUrl.parse(url), caFile),
+            monitoring,
+            Thread.ofVirtual().factory(),
+            time)) {
       store.start();
       store.ensureSubscribed(_ -> messageCount.incrementAndGet(), () -> {});
       awaitStoredAndPublished(store, reader, messageCount);
