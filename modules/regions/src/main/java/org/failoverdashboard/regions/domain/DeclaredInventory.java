@@ -24,6 +24,10 @@ public record DeclaredInventory(List<DeclaredRegion> regions, List<DeclaredClust
     return clusters.stream().filter(cluster -> cluster.name().equals(name)).findFirst();
   }
 
+  Optional<DeclaredNode> node(String cluster, String name) {
+    return cluster(cluster).flatMap(it -> it.node(name));
+  }
+
   public InventoryForm toForm() {
     return new InventoryForm(
         regions.stream().map(DeclaredRegion::toForm).toList(),
@@ -47,18 +51,11 @@ public record DeclaredInventory(List<DeclaredRegion> regions, List<DeclaredClust
   DeclaredInventory mergeWith(DeclaredInventory declared, Scope scope) {
     List<DeclaredCluster> mergedClusters =
         declared.clusters().stream()
-            .map(cluster -> merge(cluster(cluster.name()), cluster, scope))
+            .map(it -> cluster(it.name()).map(existing -> merge(existing, it, scope)).orElse(it))
             .toList();
     return new DeclaredInventory(
         union(regions, declared.regions(), scope.dropRegions(), DeclaredRegion::code),
         union(clusters, mergedClusters, scope.dropClusters(), DeclaredCluster::name));
-  }
-
-  private static DeclaredCluster merge(
-      Optional<DeclaredCluster> existing, DeclaredCluster declared, Scope scope) {
-    return existing
-        .map(existingCluster -> merge(existingCluster, declared, scope))
-        .orElse(declared);
   }
 
   private static DeclaredCluster merge(

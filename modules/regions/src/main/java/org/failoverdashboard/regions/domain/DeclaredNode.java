@@ -49,40 +49,18 @@ public record DeclaredNode(
   }
 
   public DeclaredNode withPrimary(boolean other) {
-    return new DeclaredNode(
-        name,
-        region,
-        other,
-        host,
-        port,
-        replicationHost,
-        replicationPort,
-        promotion,
-        priority,
-        maintenance,
-        database,
-        user,
-        secret);
+    return copyWith(other, maintenance, secret);
   }
 
   DeclaredNode withMaintenance(boolean other) {
-    return new DeclaredNode(
-        name,
-        region,
-        primary,
-        host,
-        port,
-        replicationHost,
-        replicationPort,
-        promotion,
-        priority,
-        other,
-        database,
-        user,
-        secret);
+    return copyWith(primary, other, secret);
   }
 
   public DeclaredNode withSecret(PasswordSource other) {
+    return copyWith(primary, maintenance, other);
+  }
+
+  private DeclaredNode copyWith(boolean primary, boolean maintenance, PasswordSource secret) {
     return new DeclaredNode(
         name,
         region,
@@ -96,7 +74,7 @@ public record DeclaredNode(
         maintenance,
         database,
         user,
-        other);
+        secret);
   }
 
   /** Returns the fields for comparison and display, without the password. */

@@ -23,7 +23,9 @@ final class InventoryConsistencyValidator {
    * @throws InventoryConflictException if the edit would remove a cluster's primary
    */
   void validate() {
-    requirePrimariesKept();
+    for (DeclaredCluster before : draft.before().clusters()) {
+      draft.after().cluster(before.name()).ifPresent(after -> requirePrimaryKept(before, after));
+    }
     Map<HostPort, String> addresses = new HashMap<>();
     collectUnchangedAddresses(addresses);
     for (DeclaredCluster cluster : draft.after().clusters()) {
@@ -51,13 +53,6 @@ final class InventoryConsistencyValidator {
         RoutingValidator.rejectShared(
             cluster, other, (field, reason) -> violationCollector.add(path + field, reason));
       }
-    }
-  }
-
-  private void requirePrimariesKept() {
-    for (DeclaredCluster before : draft.before().clusters()) {
-      String cluster = before.name();
-      draft.after().cluster(cluster).ifPresent(after -> requirePrimaryKept(before, after));
     }
   }
 
@@ -143,11 +138,7 @@ final class InventoryConsistencyValidator {
     if (!(node.secret() instanceof PasswordSource.Stored)) {
       return;
     }
-    Optional<DeclaredNode> before =
-        draft
-            .before()
-            .cluster(cluster.name())
-            .flatMap(storedCluster -> storedCluster.node(node.name()));
+    Optional<DeclaredNode> before = draft.before().node(cluster.name(), node.name());
     if (before.isEmpty()) {
       violationCollector.add(
           path(cluster, node) + "password",

@@ -183,16 +183,13 @@ final class InventoryDocumentValidator {
     String first = null;
     for (int i = 0; i < nodes.size(); i++) {
       DeclaredNode node = nodes.get(i);
-      if (!node.primary()) {
-        continue;
-      }
-      if (first != null) {
+      if (node.primary() && first != null) {
         fieldValidator.reject(
             "nodes[" + i + "].role",
             "a cluster can have only one primary, and "
                 + first
                 + " already has that role; make this node a standby");
-      } else {
+      } else if (node.primary()) {
         first = node.name();
       }
     }

@@ -90,9 +90,7 @@ public record InventoryDraft(
 
   private boolean hasNewConnection(SubmittedNode submittedNode) {
     Optional<DeclaredNode> oldNode =
-        before
-            .cluster(submittedNode.cluster().name())
-            .flatMap(oldCluster -> oldCluster.node(submittedNode.node().name()));
+        before.node(submittedNode.cluster().name(), submittedNode.node().name());
     return oldNode.map(node -> !node.hasSameConnection(submittedNode.node())).orElse(true);
   }
 

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.errors.InvalidInputException;
@@ -84,14 +85,16 @@ public final class InventoryEditPlanner {
       case ReplaceCluster(String name, long version, ClusterForm form) -> {
         stored.cluster(name, version);
         var scope = form.nodes() == null ? KEEP_ALL : Scope.dropNodesOf(name);
-        yield draftMerge(wrapCluster(withName(form, name)), CLUSTER, scope);
+        requireSameName("name", form.name(), name);
+        yield draftMerge(wrapCluster(form.withName(name)), CLUSTER, scope);
       }
       case DeleteCluster(String name, long version) ->
           draftRemoval(stored.withoutCluster(name, version));
       case CreateNode(String cluster, NodeForm form) -> createNode(cluster, form);
       case ReplaceNode(String cluster, String node, long version, NodeForm form) -> {
         VersionedInventory.node(stored.cluster(cluster, version), node);
-        yield draftMerge(wrapNode(cluster, withName(form, node)), NODE_PATH, KEEP_ALL);
+        requireSameName("name", form.name(), node);
+        yield draftMerge(wrapNode(cluster, form.withName(node)), NODE_PATH, KEEP_ALL);
       }
       case DeleteNode(String cluster, String node, long version) ->
           draftRemoval(stored.withoutNode(cluster, node, version));
@@ -185,21 +188,9 @@ public final class InventoryEditPlanner {
     if (form == null || form.patroni() != null || form.name() == null) {
       return form;
     }
-    return new ClusterForm(
-        form.name(),
-        form.policy(),
-        form.paused(),
-        form.tags(),
-        stored
-            .inventory()
-            .cluster(form.name())
-            .map(DeclaredCluster::patroni)
-            .map(PatroniApi::displayAddress)
-            .orElse(null),
-        form.nodes(),
-        form.poolers(),
-        form.dns(),
-        form.cloudnativepg());
+    Optional<PatroniApi> api =
+        stored.inventory().cluster(form.name()).map(DeclaredCluster::patroni);
+    return form.withPatroni(api.map(PatroniApi::displayAddress).orElse(null));
   }
 
   /** Adds well-known cloud regions that the nodes use and that do not exist yet. */
@@ -264,47 +255,13 @@ public final class InventoryEditPlanner {
     return wrapCluster(current.form(policy, current.paused(), List.of(node)));
   }
 
-  /** The body may omit the name that is in the URL, but must not contradict it. */
   private static RegionForm withName(RegionForm form, String code) {
     requireSameName("code", form.code(), code);
     return new RegionForm(
         code, form.name(), form.latitude(), form.longitude(), form.failureDomain(), form.tags());
   }
 
-  private static ClusterForm withName(ClusterForm form, String name) {
-    requireSameName("name", form.name(), name);
-    return new ClusterForm(
-        name,
-        form.policy(),
-        form.paused(),
-        form.tags(),
-        form.patroni(),
-        form.nodes(),
-        form.poolers(),
-        form.dns(),
-        form.cloudnativepg());
-  }
-
-  private static NodeForm withName(NodeForm form, String name) {
-    requireSameName("name", form.name(), name);
-    return new NodeForm(
-        name,
-        form.region(),
-        form.role(),
-        form.host(),
-        form.port(),
-        form.replicationHost(),
-        form.replicationPort(),
-        form.promotion(),
-        form.priority(),
-        form.maintenance(),
-        form.database(),
-        form.user(),
-        form.password(),
-        form.passwordReference(),
-        form.passwordStored());
-  }
-
+  /** The body may omit the name that is in the URL, but must not contradict it. */
   private static void requireSameName(String field, @Nullable String bodyName, String urlName) {
     if (bodyName != null && !bodyName.equals(urlName)) {
       throw new InvalidInputException(

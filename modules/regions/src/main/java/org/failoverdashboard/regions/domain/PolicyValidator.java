@@ -76,49 +76,37 @@ public final class PolicyValidator {
   /** Returns whether the value is usable for the remaining checks. */
   private static boolean validateField(
       PolicyField field, Object value, FieldValidator fieldValidator) {
+    if (field == PolicyField.REGION_ORDER) {
+      return checkRegionOrder(fieldValidator, (List<?>) value);
+    }
+    if (value instanceof Number number && field != PolicyField.OBJECTIVE_PERCENT) {
+      return checkRange(fieldValidator, field, number.longValue());
+    }
+    String expected = unmetRequirement(field, value);
+    if (expected != null) {
+      fieldValidator.reject(field.key(), "must be " + expected + ", was " + value);
+    }
+    return expected == null;
+  }
+
+  /** Describes the valid values of a field; null if this value is one of them. */
+  private static @Nullable String unmetRequirement(PolicyField field, Object value) {
     return switch (field) {
-      case REGION_ORDER -> checkRegionOrder(fieldValidator, (List<?>) value);
       case ON_WRITES_STALLED, ON_SILENCE_WITHOUT_QUORUM ->
-          check(
-              fieldValidator,
-              field,
-              FailureResponse.of((String) value) != null,
-              "must be alert or fail_over, was " + value);
+          FailureResponse.of((String) value) != null ? null : "alert or fail_over";
       case SYNCHRONOUS_GOAL ->
-          check(
-              fieldValidator,
-              field,
-              SynchronousGoal.of((String) value) != null,
-              "must be none, node or region, was " + value);
-      case ON_NO_STANDBY ->
-          check(
-              fieldValidator,
-              field,
-              NoStandbyAction.of((String) value) != null,
-              "must be block or continue, was " + value);
-      case PROFILE ->
-          check(
-              fieldValidator,
-              field,
-              TimingProfile.of((String) value) != null,
-              "must be balanced or fastest, was " + value);
+          SynchronousGoal.of((String) value) != null ? null : "none, node or region";
+      case ON_NO_STANDBY -> NoStandbyAction.of((String) value) != null ? null : "block or continue";
+      case PROFILE -> TimingProfile.of((String) value) != null ? null : "balanced or fastest";
       case OBJECTIVE_PERCENT ->
-          check(
-              fieldValidator,
-              field,
-              (Double) value >= MIN_OBJECTIVE && (Double) value < 100,
-              "must be at least 50 and below 100, such as 99.9, was " + value);
+          (Double) value >= MIN_OBJECTIVE && (Double) value < 100
+              ? null
+              : "at least 50 and below 100, such as 99.9";
       case HOME ->
-          check(
-              fieldValidator,
-              field,
-              isValidHome((String) value),
-              "must be never, ask, or a daily UTC window of at least 10 minutes, such"
-                  + " as 02:00-04:00, was "
-                  + value);
-      default ->
-          !(value instanceof Number number)
-              || checkRange(fieldValidator, field, number.longValue());
+          isValidHome((String) value)
+              ? null
+              : "never, ask, or a daily UTC window of at least 10 minutes, such as 02:00-04:00";
+      default -> null;
     };
   }
 
@@ -132,14 +120,6 @@ public final class PolicyValidator {
       fieldValidator.reject(
           "home", "needs region_order, whose first entry is the preferred region");
     }
-  }
-
-  private static boolean check(
-      FieldValidator fieldValidator, PolicyField field, boolean right, String reason) {
-    if (!right) {
-      fieldValidator.reject(field.key(), reason);
-    }
-    return right;
   }
 
   private static boolean checkRange(FieldValidator fieldValidator, PolicyField field, long value) {

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -137,14 +136,11 @@ public class ClusterEntity {
     cloudnativepg = cluster.cloudNativePg() == null ? null : cluster.cloudNativePg().toString();
   }
 
-  /**
-   * @param encrypt encrypts a newly submitted password
-   */
-  void updatePatroni(DeclaredCluster cluster, Function<String, byte[]> encrypt) {
+  void updatePatroni(DeclaredCluster cluster, SecretCipher cipher) {
     String displayAddress = cluster.patroni() == null ? null : cluster.patroni().displayAddress();
     String secret = cluster.patroniSecret();
     if (secret != null) {
-      patroniPassword = encrypt.apply(secret);
+      patroniPassword = cipher.encrypt(id, secret);
     } else if (!Objects.equals(displayAddress, patroni)) {
       patroniPassword = null;
     }
@@ -232,11 +228,7 @@ public class ClusterEntity {
   }
 
   static String toColumn(Policy policy) {
-    try {
-      return JSON.writeValueAsString(PolicyForm.of(policy));
-    } catch (JsonProcessingException unexpected) {
-      throw new IllegalStateException("Could not serialize the policy", unexpected);
-    }
+    return JSON.valueToTree(PolicyForm.of(policy)).toString();
   }
 
   static Policy fromColumn(String column) {

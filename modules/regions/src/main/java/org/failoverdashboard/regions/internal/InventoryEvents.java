@@ -33,9 +33,7 @@ class InventoryEvents {
     List<InventoryChange> effectiveChanges =
         changes.stream().filter(change -> change.action() != Action.UNCHANGED).toList();
     return (effectiveChanges.isEmpty() && isSuspensionEdit(edit) ? changes : effectiveChanges)
-        .stream()
-            .map(change -> createEvent(change, describe(edit, change, actor), actor, now))
-            .toList();
+        .stream().map(change -> createEvent(edit, change, actor, now)).toList();
   }
 
   /** A repeated pause or maintenance request updates the reason or expiry, so it is recorded. */
@@ -56,10 +54,7 @@ class InventoryEvents {
       String type = maintenance.on() ? "node.maintenance_began" : "node.maintenance_ended";
       return new EventDescription(type, ReasonValidator.stripped(maintenance.reason()));
     }
-    return describeEdit(change, actor);
-  }
 
-  private static EventDescription describeEdit(InventoryChange change, Actor actor) {
     String objectType = change.what().word();
     String action = change.action().word();
     return new EventDescription(
@@ -68,7 +63,8 @@ class InventoryEvents {
   }
 
   private DomainEvent createEvent(
-      InventoryChange change, EventDescription eventDescription, Actor actor, Instant now) {
+      InventoryEdit edit, InventoryChange change, Actor actor, Instant now) {
+    EventDescription eventDescription = describe(edit, change, actor);
     return new DomainEvent(
         idGenerator.next(),
         streamName(change),

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -19,7 +20,6 @@ import org.failoverdashboard.regions.domain.InventoryDraft;
 import org.failoverdashboard.regions.domain.PasswordSource;
 import org.failoverdashboard.regions.domain.VersionedInventory;
 import org.failoverdashboard.regions.internal.secrets.StoredNodeCredentials;
-import org.failoverdashboard.regions.internal.secrets.StoredPatroni;
 
 /** All rows of the inventory, read and changed in one transaction. */
 final class InventoryRows {
@@ -62,16 +62,25 @@ final class InventoryRows {
   }
 
   InventorySnapshot toSnapshot() {
+    Map<NodeId, StoredNodeCredentials> credentials = new HashMap<>();
+    for (ClusterEntity cluster : clusters) {
+      cluster.nodes().forEach(node -> credentials.put(new NodeId(node.id()), node.toCredentials()));
+    }
     return new InventorySnapshot(
         regions.stream().map(RegionEntity::toRegion).toList(),
         clusters.stream().map(ClusterEntity::toCluster).toList(),
-        credentialsByNode(),
-        patroniByCluster(),
-        clusters.stream().collect(toMap(row -> new ClusterId(row.id()), ClusterEntity::routing)),
-        clusters.stream()
-            .filter(row -> row.cloudNativePg().isPresent())
-            .collect(
-                toMap(row -> new ClusterId(row.id()), row -> row.cloudNativePg().orElseThrow())));
+        credentials,
+        byCluster(ClusterEntity::patroni),
+        byCluster(row -> Optional.of(row.routing())),
+        byCluster(ClusterEntity::cloudNativePg));
+  }
+
+  private <T> Map<ClusterId, T> byCluster(Function<ClusterEntity, Optional<T>> property) {
+    Map<ClusterId, T> values = new HashMap<>();
+    for (ClusterEntity row : clusters) {
+      property.apply(row).ifPresent(value -> values.put(new ClusterId(row.id()), value));
+    }
+    return values;
   }
 
   VersionedInventory toVersionedInventory() {
@@ -79,22 +88,6 @@ final class InventoryRows {
         toSnapshot().toDeclared(),
         regions.stream().collect(toMap(RegionEntity::code, RegionEntity::version)),
         clusters.stream().collect(toMap(ClusterEntity::name, ClusterEntity::version)));
-  }
-
-  private Map<ClusterId, StoredPatroni> patroniByCluster() {
-    Map<ClusterId, StoredPatroni> patroni = new HashMap<>();
-    for (ClusterEntity cluster : clusters) {
-      cluster.patroni().ifPresent(stored -> patroni.put(new ClusterId(cluster.id()), stored));
-    }
-    return patroni;
-  }
-
-  private Map<NodeId, StoredNodeCredentials> credentialsByNode() {
-    Map<NodeId, StoredNodeCredentials> credentials = new HashMap<>();
-    for (ClusterEntity cluster : clusters) {
-      cluster.nodes().forEach(node -> credentials.put(new NodeId(node.id()), node.toCredentials()));
-    }
-    return credentials;
   }
 
   /** Applies a draft. Regions are created first and deleted last, because nodes reference them. */
@@ -105,7 +98,7 @@ final class InventoryRows {
       if (before.isEmpty()) {
         create(cluster);
       } else if (!before.get().equals(cluster)) {
-        update(requireRow(cluster), before.get(), cluster);
+        update(cluster(cluster.name()).orElseThrow(), before.get(), cluster);
       }
     }
     clusters.stream()
@@ -123,13 +116,9 @@ final class InventoryRows {
             row -> row.updateFrom(region), () -> entityManager.persist(new RegionEntity(region)));
   }
 
-  private ClusterEntity requireRow(DeclaredCluster cluster) {
-    return cluster(cluster.name()).orElseThrow();
-  }
-
   private void create(DeclaredCluster cluster) {
     ClusterEntity row = new ClusterEntity(idGenerator.next(), cluster);
-    updatePatroni(row, cluster);
+    row.updatePatroni(cluster, secretCipher);
     row.updateRouting(cluster.clients(), secretCipher);
     for (DeclaredNode node : cluster.nodes()) {
       NodeEntity nodeRow = addNode(row, node);
@@ -144,7 +133,7 @@ final class InventoryRows {
     // A change of a node alone would leave the cluster's version as it is.
     entityManager.lock(row, LockModeType.OPTIMISTIC_FORCE_INCREMENT);
     row.updateFrom(after);
-    updatePatroni(row, after);
+    row.updatePatroni(after, secretCipher);
     row.updateRouting(after.clients(), secretCipher);
     row.nodes().removeIf(node -> after.node(node.name()).isEmpty());
     for (DeclaredNode node : after.nodes()) {
@@ -157,10 +146,6 @@ final class InventoryRows {
             .forEach(existing -> updateNode(existing, node));
       }
     }
-  }
-
-  private void updatePatroni(ClusterEntity row, DeclaredCluster cluster) {
-    row.updatePatroni(cluster, secret -> secretCipher.encrypt(row.id(), secret));
   }
 
   private NodeEntity addNode(ClusterEntity cluster, DeclaredNode node) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -32,7 +33,7 @@ record InventorySnapshot(
     Map<ClusterId, CloudNativePgRef> cloudNativePg) {
 
   static final InventorySnapshot EMPTY =
-      new InventorySnapshot(List.of(), List.of(), Map.of(), Map.of());
+      new InventorySnapshot(List.of(), List.of(), Map.of(), Map.of(), Map.of(), Map.of());
 
   InventorySnapshot {
     regions = List.copyOf(regions);
@@ -42,14 +43,6 @@ record InventorySnapshot(
     clients = Map.copyOf(clients);
     // A local copy from an earlier release lacks this field.
     cloudNativePg = cloudNativePg == null ? Map.of() : Map.copyOf(cloudNativePg);
-  }
-
-  InventorySnapshot(
-      List<Region> regions,
-      List<Cluster> clusters,
-      Map<NodeId, StoredNodeCredentials> credentials,
-      Map<ClusterId, StoredPatroni> patroni) {
-    this(regions, clusters, credentials, patroni, Map.of(), Map.of());
   }
 
   DeclaredRouting routing(ClusterId id) {
@@ -90,30 +83,14 @@ record InventorySnapshot(
   InventorySnapshot withClusters(List<Cluster> replacements) {
     Map<ClusterId, Cluster> replacementsById =
         replacements.stream().collect(Collectors.toMap(Cluster::id, Function.identity()));
-    return new InventorySnapshot(
-        regions,
-        clusters.stream()
-            .map(loaded -> replacementsById.getOrDefault(loaded.id(), loaded))
-            .toList(),
-        access,
-        patroni,
-        clients,
-        cloudNativePg);
+    return mapClusters(loaded -> replacementsById.getOrDefault(loaded.id(), loaded));
   }
 
   /** A copy in which no cluster falls back to a term older than {@code previous} has. */
   InventorySnapshot withTermsOf(InventorySnapshot previous) {
     Map<ClusterId, Cluster> previousById =
         previous.clusters.stream().collect(Collectors.toMap(Cluster::id, Function.identity()));
-    return new InventorySnapshot(
-        regions,
-        clusters.stream()
-            .map(loaded -> mergeLatest(loaded, previousById.get(loaded.id())))
-            .toList(),
-        access,
-        patroni,
-        clients,
-        cloudNativePg);
+    return mapClusters(loaded -> mergeLatest(loaded, previousById.get(loaded.id())));
   }
 
   private static Cluster mergeLatest(Cluster loaded, @Nullable Cluster previous) {
@@ -127,19 +104,13 @@ record InventorySnapshot(
   }
 
   InventorySnapshot withPublishedPrimary(ClusterId id, long term, NodeId primary) {
-    return new InventorySnapshot(
-        regions,
-        clusters.stream()
-            .map(cached -> cached.id().equals(id) ? withTermIfNewer(cached, term, primary) : cached)
-            .toList(),
-        access,
-        patroni,
-        clients,
-        cloudNativePg);
+    return mapClusters(cached ->
+        cached.id().equals(id) && term >= cached.term() ? cached.withTerm(term, primary) : cached);
   }
 
-  private static Cluster withTermIfNewer(Cluster cached, long term, NodeId primary) {
-    return term < cached.term() ? cached : cached.withTerm(term, primary);
+  private InventorySnapshot mapClusters(UnaryOperator<Cluster> mapper) {
+    return new InventorySnapshot(
+        regions, clusters.stream().map(mapper).toList(), access, patroni, clients, cloudNativePg);
   }
 
   /** Converts the snapshot to its declared form. */
@@ -158,15 +129,14 @@ record InventorySnapshot(
         cluster.tags(),
         stored == null ? null : stored.api(),
         cluster.nodes().stream()
-            .map(node -> toDeclared(node, node.id().equals(cluster.primary()), access))
+            .map(node -> toDeclared(node, node.id().equals(cluster.primary())))
             .toList(),
         routing(cluster.id()),
         cloudNativePg.get(cluster.id()));
   }
 
-  private static DeclaredNode toDeclared(
-      Node node, boolean primary, Map<NodeId, StoredNodeCredentials> credentialsByNode) {
-    StoredNodeCredentials credentials = credentialsByNode.get(node.id());
+  private DeclaredNode toDeclared(Node node, boolean primary) {
+    StoredNodeCredentials credentials = access.get(node.id());
     if (credentials == null) {
       throw new IllegalStateException(
           "node " + node.name() + " was loaded without its credentials");

@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Edits are serialized across instances, so validation results still hold when they are written.
  */
 @ApplicationScoped
+@Transactional
 public class InventoryStore implements MemoryInventory.Source {
   /** An arbitrary key that no other advisory lock uses. */
   private static final long EDIT_LOCK_KEY = 0x696E_7665_6E74_6F72L;
@@ -69,19 +70,16 @@ public class InventoryStore implements MemoryInventory.Source {
   @Inject private Time time;
 
   @Override
-  @Transactional
   public String revision() {
     return (String) entityManager.createNativeQuery(REVISION_SQL, String.class).getSingleResult();
   }
 
   @Override
-  @Transactional
   public InventorySnapshot read() {
     return loadRows().toSnapshot();
   }
 
   @Override
-  @Transactional
   public void pause(List<Cluster> clusters) {
     lock();
     InventoryRows rows = loadRows();
@@ -105,15 +103,11 @@ public class InventoryStore implements MemoryInventory.Source {
     }
   }
 
-  @Transactional
   InventoryDraft draft(InventoryEdit edit) {
-    InventoryRows rows = loadRows();
-    return dropUnchangedSecrets(
-        InventoryEditPlanner.draft(edit, rows.toVersionedInventory()), rows);
+    return draft(edit, loadRows());
   }
 
   /** Ends all expired pauses and maintenance periods and returns the edits. */
-  @Transactional
   List<InventoryEdit> endExpiredSuspensions(Actor actor) {
     lock();
     // Uses the database clock, so that one instance's wrong clock cannot resume failover
@@ -137,12 +131,10 @@ public class InventoryStore implements MemoryInventory.Source {
         .getSingleResult();
   }
 
-  @Transactional
   InventoryDraft write(InventoryEdit edit, Actor actor) {
     lock();
     InventoryRows rows = loadRows();
-    InventoryDraft draft =
-        dropUnchangedSecrets(InventoryEditPlanner.draft(edit, rows.toVersionedInventory()), rows);
+    InventoryDraft draft = draft(edit, rows);
     rows.write(draft);
     if (edit instanceof Import(_, _, ImportSection section) && section != null) {
       entityManager.unwrap(Session.class).doWork(connection -> section.write(connection, actor));
@@ -192,8 +184,9 @@ public class InventoryStore implements MemoryInventory.Source {
     return new InventoryRows(entityManager, secretCipher, idGenerator);
   }
 
-  /** Treats a resubmitted, identical password as unchanged. */
-  private InventoryDraft dropUnchangedSecrets(InventoryDraft draft, InventoryRows rows) {
+  /** Plans the edit. A resubmitted, identical password counts as unchanged. */
+  private InventoryDraft draft(InventoryEdit edit, InventoryRows rows) {
+    InventoryDraft draft = InventoryEditPlanner.draft(edit, rows.toVersionedInventory());
     return draft.mapClusters(cluster ->
         dropUnchangedPatroniPassword(cluster, rows)
             .withClients(dropUnchangedRoutingSecrets(cluster, rows))

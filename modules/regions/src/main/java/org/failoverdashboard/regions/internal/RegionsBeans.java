@@ -7,22 +7,26 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Optional;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabase.ControlDatabaseReady;
+import org.failoverdashboard.common.ControlDatabase.ControlDatabaseUnreachable;
 import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.common.tasks.PeriodicTask;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
+import org.failoverdashboard.regions.domain.SuspensionExpiry;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 import org.failoverdashboard.regions.internal.secrets.RotatingSecretCipher;
 
-/** Produces the CDI beans for the inventory, clock, id generator and secret cipher. */
+/** CDI producers for the inventory and its tasks, the clock, id generator and secret cipher. */
 @ApplicationScoped
 class RegionsBeans {
   @Produces
@@ -67,6 +71,36 @@ class RegionsBeans {
         passwords,
         ServerTls.of("FAILOVER_NODES", tls, caFile),
         () -> changed.fire(new InventoryChanged()));
+  }
+
+  /** A periodic task writes the local copy, so that a failover never waits for the disk. */
+  @Produces
+  static PeriodicTask saveLocalCopy(MemoryInventory inventory, InventoryFile file) {
+    return new PeriodicTask(
+        "save-inventory-copy",
+        Duration.ofSeconds(1),
+        () -> inventory.confirmedSnapshot().ifPresent(file::save));
+  }
+
+  /** Runs on every instance. Checks memory to avoid a query; the stored state is authoritative. */
+  @Produces
+  static PeriodicTask endExpiredSuspensions(
+      Inventory inventory, StoredInventoryEditor editor, Time time) {
+    return new PeriodicTask(
+        "end-expired-suspensions",
+        Duration.ofSeconds(1),
+        () -> {
+          if (!SuspensionExpiry.of(inventory.clusters(), time.now()).isEmpty()) {
+            editor.endExpiredSuspensions();
+          }
+        });
+  }
+
+  void loadLocalCopy(
+      @Observes ControlDatabaseUnreachable unreachable,
+      MemoryInventory inventory,
+      InventoryFile file) {
+    file.read().ifPresent(inventory::startFrom);
   }
 
   void onInventoryChanged(@Observes InventoryChanged changed, QueryCache cache) {

@@ -68,6 +68,8 @@ class MemoryInventoryTest {
         List.of(
             new Cluster(ORDERS, "orders", Policy.DEFAULT, List.of(node), term, primary, false, 1)),
         Map.of(N1, new StoredNodeCredentials("observer", "postgres", "env:PW", null)),
+        Map.of(),
+        Map.of(),
         Map.of());
   }
 
@@ -222,7 +224,9 @@ class MemoryInventoryTest {
         snapshot.regions(),
         snapshot.clusters().stream().map(change).toList(),
         snapshot.access(),
-        snapshot.patroni());
+        snapshot.patroni(),
+        Map.of(),
+        Map.of());
   }
 
   private static Cluster pausedCopy(Cluster it, long version) {

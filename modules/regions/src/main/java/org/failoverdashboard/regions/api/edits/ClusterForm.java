@@ -54,6 +54,15 @@ public record ClusterForm(
     this(name, policy, paused, tags, null, nodes);
   }
 
+  public ClusterForm withName(String newName) {
+    return new ClusterForm(
+        newName, policy, paused, tags, patroni, nodes, poolers, dns, cloudnativepg);
+  }
+
+  public ClusterForm withPatroni(@Nullable String url) {
+    return new ClusterForm(name, policy, paused, tags, url, nodes, poolers, dns, cloudnativepg);
+  }
+
   @Override
   public String toString() {
     return "ClusterForm[name=" + name + ", nodes=" + nodes + "]";

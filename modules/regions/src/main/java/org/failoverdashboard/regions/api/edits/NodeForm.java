@@ -42,6 +42,14 @@ public record NodeForm(
     @Nullable Boolean passwordStored) {
 
   public NodeForm withoutPassword() {
+    return copyWith(name, null);
+  }
+
+  public NodeForm withName(String newName) {
+    return copyWith(newName, password);
+  }
+
+  private NodeForm copyWith(@Nullable String name, @Nullable String password) {
     return new NodeForm(
         name,
         region,
@@ -55,7 +63,7 @@ public record NodeForm(
         maintenance,
         database,
         user,
-        null,
+        password,
         passwordReference,
         passwordStored);
   }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.regions.api.policy;
 
+import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -12,12 +13,7 @@ public enum FailureResponse {
 
   /** Parses the name used in documents. Returns null for an unknown name. */
   public static @Nullable FailureResponse of(@Nullable String text) {
-    for (FailureResponse response : values()) {
-      if (response.word().equals(text)) {
-        return response;
-      }
-    }
-    return null;
+    return Arrays.stream(values()).filter(it -> it.word().equals(text)).findFirst().orElse(null);
   }
 
   public String word() {

@@ -1,11 +1,14 @@
 package org.failoverdashboard.regions.api.secrets;
 
+import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.regions.internal.secrets.RotatingSecretCipher;
 import org.failoverdashboard.regions.internal.secrets.SecretKeyRotation;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +33,8 @@ public final class SecretTools {
    * @throws MissingSecretException if a key is invalid
    */
   public static SecretCipher cipher(String key, @Nullable String previous) {
-    return SecretKeyRotation.cipher(key, previous);
+    return new RotatingSecretCipher(
+        Optional.of(key), Optional.ofNullable(previous), new SecureRandom());
   }
 
   /**

@@ -5,20 +5,17 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.secrets.MissingSecretException;
-import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.regions.api.secrets.SecretTools.KeyRotationResult;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Re-encrypts all stored secrets with a new key.
@@ -94,12 +91,6 @@ public final class SecretKeyRotation {
     this.skipUnreadable = skipUnreadable;
   }
 
-  /** Creates a cipher that encrypts with the first key and decrypts with either. */
-  public static SecretCipher cipher(String key, @Nullable String previous) {
-    return new RotatingSecretCipher(
-        Optional.of(key), Optional.ofNullable(previous), new SecureRandom());
-  }
-
   /**
    * @param skipUnreadable whether to skip secrets that neither key decrypts
    */
@@ -119,13 +110,12 @@ public final class SecretKeyRotation {
   }
 
   private Map<String, Integer> reencryptAll(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      // Writers queue behind a pending lock request (PostgreSQL manual, Explicit Locking).
-      statement.execute("set local lock_timeout = '3s'");
-      for (EncryptedColumn encryptedColumn : ENCRYPTED_COLUMNS) {
-        // Allows reads but blocks writes, which might use the old key.
-        statement.execute("lock table " + encryptedColumn.table() + " in share row exclusive mode");
-      }
+    // Writers queue behind a pending lock request (PostgreSQL manual, Explicit Locking).
+    Sql.execute(connection, "set local lock_timeout = '3s'");
+    for (EncryptedColumn encryptedColumn : ENCRYPTED_COLUMNS) {
+      // Allows reads but blocks writes, which might use the old key.
+      Sql.execute(
+          connection, "lock table " + encryptedColumn.table() + " in share row exclusive mode");
     }
     Map<String, Integer> counts = new LinkedHashMap<>();
     for (EncryptedColumn encryptedColumn : ENCRYPTED_COLUMNS) {

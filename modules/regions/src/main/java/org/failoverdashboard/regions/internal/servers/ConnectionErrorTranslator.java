@@ -12,6 +12,7 @@ import java.sql.SQLTimeoutException;
 import java.util.function.Predicate;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.internal.ExceptionCauses;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +53,8 @@ final class ConnectionErrorTranslator {
         case ConnectException connectFailure -> {
           return fromConnectError(connectFailure, address);
         }
-        case CertificateException _ -> {
-          return new Violation("host", untrustedMessage(address, firstMessageLine(failure)));
-        }
-        case FileNotFoundException _ -> {
-          return new Violation("host", untrustedMessage(address, firstMessageLine(failure)));
+        case CertificateException _, FileNotFoundException _ -> {
+          return new Violation("host", untrustedMessage(address, Sql.errorSummary(failure)));
         }
         case EOFException _ -> {
           return new Violation("port", notPostgresqlMessage(address));
@@ -64,7 +62,7 @@ final class ConnectionErrorTranslator {
         default -> cause = cause.getCause();
       }
     }
-    if (HOSTNAME_MISMATCH.test(firstMessageLine(failure))) {
+    if (HOSTNAME_MISMATCH.test(Sql.errorSummary(failure))) {
       return new Violation("host", untrustedMessage(address, "it was issued for other hosts"));
     }
     return failure instanceof SQLTimeoutException
@@ -90,12 +88,12 @@ final class ConnectionErrorTranslator {
           new Violation(
               "password",
               address + ": password authentication failed for user " + credentials.user());
-      case "28000" -> new Violation("user", address + ": " + firstMessageLine(failure));
+      case "28000" -> new Violation("user", address + ": " + Sql.errorSummary(failure));
       case "3D000" ->
           new Violation("database", address + ": there is no database " + credentials.database());
-      case "08004" -> new Violation("port", address + ": " + firstMessageLine(failure));
+      case "08004" -> new Violation("port", address + ": " + Sql.errorSummary(failure));
       case "08P01", "08006", "08001" -> new Violation("port", notPostgresqlMessage(address));
-      default -> new Violation("host", address + ": " + firstMessageLine(failure));
+      default -> new Violation("host", address + ": " + Sql.errorSummary(failure));
     };
   }
 
@@ -112,9 +110,5 @@ final class ConnectionErrorTranslator {
 
   private static String notPostgresqlMessage(HostPort address) {
     return address + ": the service did not respond as a PostgreSQL server; check the port";
-  }
-
-  private static String firstMessageLine(SQLException failure) {
-    return String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
   }
 }

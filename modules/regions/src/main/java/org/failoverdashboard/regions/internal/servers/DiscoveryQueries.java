@@ -1,10 +1,7 @@
 package org.failoverdashboard.regions.internal.servers;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.List;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.postgres.Sql;
@@ -43,23 +40,19 @@ final class DiscoveryQueries {
   private DiscoveryQueries() {}
 
   static ServerFacts readFacts(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(SERVER_FACTS_SQL)) {
-      row.next();
-      return new ServerFacts(
-          row.getBoolean(1),
-          row.getString(2),
-          row.getString(3),
-          row.getString(4),
-          applicationName(row.getString(5)),
-          senderAddress(row.getString(6), row.getInt(7)),
-          readStandbys(connection));
-    }
-  }
-
-  private static List<Standby> readStandbys(Connection connection) throws SQLException {
-    return Sql.list(
-        connection, STANDBYS_SQL, row -> new Standby(row.getString(1), row.getString(2)));
+    Sql.RowMapper<Standby> standby = row -> new Standby(row.getString(1), row.getString(2));
+    return Sql.one(
+        connection,
+        SERVER_FACTS_SQL,
+        row ->
+            new ServerFacts(
+                row.getBoolean(1),
+                row.getString(2),
+                row.getString(3),
+                row.getString(4),
+                applicationName(row.getString(5)),
+                senderAddress(row.getString(6), row.getInt(7)),
+                Sql.list(connection, STANDBYS_SQL, standby)));
   }
 
   private static @Nullable HostPort senderAddress(@Nullable String host, int port) {

@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -20,6 +21,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.domain.DeclaredNode;
 import org.failoverdashboard.regions.domain.InventoryDraft;
+import org.failoverdashboard.regions.domain.InventoryDraft.SubmittedNode;
 import org.failoverdashboard.regions.domain.PasswordSource;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 
@@ -47,21 +49,21 @@ public class NodeConnectionValidator {
     List<Violation> violations = new ArrayList<>();
     draft
         .changedRouting()
-        .forEach((path, clients) -> {
-          clients
-              .hosts()
-              .forEach((field, host) ->
-                  addresses
-                      .rejectionReason(host)
-                      .ifPresent(reason -> violations.add(new Violation(path + field, reason))));
-          clients
-              .references()
-              .forEach((field, text) ->
-                  passwords
-                      .refusal(text)
-                      .ifPresent(reason -> violations.add(new Violation(path + field, reason))));
+        .forEach((path, routing) -> {
+          violations.addAll(checkFields(path, routing.hosts(), addresses::rejectionReason));
+          violations.addAll(checkFields(path, routing.references(), passwords::refusal));
         });
     InvalidInputException.throwIfAny(violations);
+  }
+
+  private static List<Violation> checkFields(
+      String path, Map<String, String> fields, Function<String, Optional<String>> rejectionReason) {
+    List<Violation> violations = new ArrayList<>();
+    fields.forEach((field, value) ->
+        rejectionReason
+            .apply(value)
+            .ifPresent(reason -> violations.add(new Violation(path + field, reason))));
+    return violations;
   }
 
   /**
@@ -73,7 +75,7 @@ public class NodeConnectionValidator {
 
   /** Checks all nodes in parallel, because failing DNS lookups are slow. */
   private void checkEachNode(
-      InventoryDraft draft, Function<InventoryDraft.SubmittedNode, Optional<Violation>> check) {
+      InventoryDraft draft, Function<SubmittedNode, Optional<Violation>> check) {
     List<CompletableFuture<Optional<Violation>>> results =
         draft.changedConnections().stream()
             .map(submittedNode ->
@@ -84,7 +86,7 @@ public class NodeConnectionValidator {
     InvalidInputException.throwIfAny(violations);
   }
 
-  private Optional<Violation> checkAllowed(InventoryDraft.SubmittedNode submittedNode) {
+  private Optional<Violation> checkAllowed(SubmittedNode submittedNode) {
     return addresses
         .rejectionReason(submittedNode.node().address().host())
         .map(reason -> new Violation(submittedNode.path() + "host", reason))
@@ -97,7 +99,7 @@ public class NodeConnectionValidator {
         : Optional.empty();
   }
 
-  private Optional<Violation> check(InventoryDraft.SubmittedNode submittedNode) {
+  private Optional<Violation> check(SubmittedNode submittedNode) {
     try {
       Credentials credentials = credentials(submittedNode);
       return tryLogin(submittedNode.node(), credentials)
@@ -121,20 +123,18 @@ public class NodeConnectionValidator {
     return new Violation(path + violation.field(), violation.reason());
   }
 
-  private Credentials credentials(InventoryDraft.SubmittedNode submittedNode) {
+  private Credentials credentials(SubmittedNode submittedNode) {
     DeclaredNode node = submittedNode.node();
-    return switch (node.secret()) {
-      case PasswordSource.Plain(String password) ->
-          new Credentials(node.user(), password, node.database());
-      case PasswordSource.Reference(String text) ->
-          new Credentials(node.user(), passwords.resolve(text), node.database());
-      case PasswordSource.Stored() ->
-          new Credentials(
-              node.user(), storedCredentials(submittedNode).password(), node.database());
-    };
+    String password =
+        switch (node.secret()) {
+          case PasswordSource.Plain(String plaintext) -> plaintext;
+          case PasswordSource.Reference(String text) -> passwords.resolve(text);
+          case PasswordSource.Stored() -> storedCredentials(submittedNode).password();
+        };
+    return new Credentials(node.user(), password, node.database());
   }
 
-  private Credentials storedCredentials(InventoryDraft.SubmittedNode submittedNode) {
+  private Credentials storedCredentials(SubmittedNode submittedNode) {
     NodeId id =
         inventory
             .cluster(submittedNode.cluster().name())

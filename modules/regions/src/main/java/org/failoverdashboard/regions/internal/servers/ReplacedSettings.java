@@ -3,13 +3,13 @@ package org.failoverdashboard.regions.internal.servers;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.internal.ExceptionCauses;
 import org.jspecify.annotations.Nullable;
@@ -34,21 +34,15 @@ record ReplacedSettings(DataSource control) {
    */
   record Before(long maxLossBytes, Map<String, Map<String, @Nullable String>> servers) {}
 
-  private interface Work<T> {
-    T on(Connection connection) throws SQLException;
-  }
-
   void save(ClusterId cluster, Before before) {
-    String servers = toJson(before.servers());
-    run(connection ->
-        Sql.update(connection, SAVE_SQL, cluster.value(), before.maxLossBytes(), servers));
+    String servers = JSON.valueToTree(before.servers()).toString();
+    run(() -> Sql.update(control, SAVE_SQL, cluster.value(), before.maxLossBytes(), servers));
   }
 
   Optional<Before> find(ClusterId cluster) {
     String sql = "select max_loss_bytes, servers from replaced_settings where cluster_id = ?";
     Sql.RowMapper<Before> before = row -> new Before(row.getLong(1), fromJson(row.getString(2)));
-    return run(
-        connection -> Optional.ofNullable(Sql.first(connection, sql, before, cluster.value())));
+    return run(() -> Sql.list(control, sql, before, cluster.value())).stream().findFirst();
   }
 
   /**
@@ -57,28 +51,20 @@ record ReplacedSettings(DataSource control) {
   void withdrawQuorum(ClusterId cluster) {
     String sql =
         "update cluster set quorum_revision = quorum_revision + 1, quorum_primary = null, quorum_standbys = '{}', quorum_settled = false where id = ?";
-    run(connection -> Sql.update(connection, sql, cluster.value()));
+    run(() -> Sql.update(control, sql, cluster.value()));
   }
 
   void delete(ClusterId cluster) {
     String sql = "delete from replaced_settings where cluster_id = ?";
-    run(connection -> Sql.update(connection, sql, cluster.value()));
+    run(() -> Sql.update(control, sql, cluster.value()));
   }
 
-  private <T> T run(Work<T> work) {
-    try (Connection connection = control.getConnection()) {
-      return work.on(connection);
+  private static <T> T run(SqlErrors.Query<T> query) {
+    try {
+      return query.run();
     } catch (SQLException failure) {
       throw new ControlDatabaseException(
           "The control database is unavailable: " + ExceptionCauses.rootMessage(failure), failure);
-    }
-  }
-
-  private static String toJson(Map<String, Map<String, @Nullable String>> servers) {
-    try {
-      return JSON.writeValueAsString(servers);
-    } catch (JsonProcessingException unexpected) {
-      throw new IllegalStateException("Could not serialize the replaced settings", unexpected);
     }
   }
 

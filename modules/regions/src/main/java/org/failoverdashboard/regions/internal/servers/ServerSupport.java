@@ -2,10 +2,10 @@ package org.failoverdashboard.regions.internal.servers;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Optional;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Sql;
 
 /** Recognizes servers that accept a connection but cannot be used as a node. */
 final class ServerSupport {
@@ -50,8 +50,8 @@ final class ServerSupport {
 
   private static boolean failsWith(String sqlState, Connection connection, String sql)
       throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
+    try {
+      Sql.execute(connection, sql);
       return false;
     } catch (SQLException failure) {
       if (sqlState.equals(failure.getSQLState())) {
