@@ -67,7 +67,7 @@ public final class BaselineFailover {
           primary,
           () -> {
             AlterSystem.writeAndReload(session, "default_transaction_read_only", "on");
-            execute(
+            Sql.execute(
                 session,
                 "select pg_terminate_backend(pid) from pg_stat_activity where usename <> current_user and backend_type = 'client backend'");
           });
@@ -86,7 +86,7 @@ public final class BaselineFailover {
       Standby leadingStandby =
           first.receivedLsn.compareTo(second.receivedLsn) >= 0 ? first : second;
       Standby laggingStandby = leadingStandby == first ? second : first;
-      execute(leadingStandby.controlConnection, "select pg_promote(false)");
+      Sql.execute(leadingStandby.controlConnection, "select pg_promote(false)");
       awaitCondition(leadingStandby.controlConnection, "not pg_is_in_recovery()");
       double promotedMs = millisSince(start);
       AlterSystem.writeAndReload(
@@ -159,12 +159,6 @@ public final class BaselineFailover {
       throw new LabException(oldPrimary.name() + " still responds " + probeConnection + ".");
     } catch (SQLException connectionRefused) {
       // Expected after the kill.
-    }
-  }
-
-  private static void execute(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
     }
   }
 

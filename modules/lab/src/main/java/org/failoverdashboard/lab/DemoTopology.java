@@ -5,9 +5,11 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
@@ -75,18 +77,22 @@ public final class DemoTopology {
 
   /** Lowers the lag warning of an {@link #inventory}, so that a simulated lag exceeds it. */
   public static InventoryForm withLagWarning(InventoryForm inventory) {
-    return new InventoryForm(
-        inventory.regions(),
-        Objects.requireNonNull(inventory.clusters()).stream()
-            .map(cluster ->
-                new ClusterForm(
-                    cluster.name(),
-                    Objects.requireNonNullElse(cluster.policy(), PolicyForm.EMPTY)
-                        .with(PolicyField.LAG_WARNING_MS, LAG_WARNING_MS),
-                    cluster.paused(),
-                    cluster.tags(),
-                    cluster.nodes()))
-            .toList());
+    return withPolicies(
+        inventory, policy -> policy.with(PolicyField.LAG_WARNING_MS, LAG_WARNING_MS));
+  }
+
+  /** Returns a copy of an {@link #inventory} in which every cluster's policy is changed. */
+  public static InventoryForm withPolicies(
+      InventoryForm inventory, UnaryOperator<PolicyForm> change) {
+    List<ClusterForm> clusters = new ArrayList<>();
+    for (ClusterForm cluster : Objects.requireNonNull(inventory.clusters())) {
+      PolicyForm policy =
+          change.apply(Objects.requireNonNullElse(cluster.policy(), PolicyForm.EMPTY));
+      clusters.add(
+          new ClusterForm(
+              cluster.name(), policy, cluster.paused(), cluster.tags(), cluster.nodes()));
+    }
+    return new InventoryForm(inventory.regions(), clusters);
   }
 
   /** The inventory as the YAML document that Failover Dashboard imports. */
@@ -108,14 +114,12 @@ public final class DemoTopology {
     LabNode primary = cluster.primary().orElse(cluster.nodes().getFirst());
     return new ClusterForm(
         cluster.name(),
-        cluster.spec().synchronous() ? null : policyWithMaxLoss(CATALOG_MAX_LOSS_BYTES),
+        cluster.spec().synchronous()
+            ? null
+            : PolicyForm.fastest(CATALOG_MAX_LOSS_BYTES, null, null),
         null,
         TAGS.get(cluster.name()),
         cluster.nodes().stream().map(node -> nodeForm(cluster, node, node == primary)).toList());
-  }
-
-  private static PolicyForm policyWithMaxLoss(long bytes) {
-    return PolicyForm.fastest(bytes, null, null);
   }
 
   private static NodeForm nodeForm(LabCluster cluster, LabNode node, boolean primary) {

@@ -102,9 +102,7 @@ public final class LabDashboard implements AutoCloseable {
     LabDashboard dashboard = starting(options, time);
     try {
       dashboard.startLab(specs);
-      dashboard.awaitReady();
-      dashboard.importInventory(inventory);
-      dashboard.awaitHealthy();
+      dashboard.startMonitoring(inventory);
       return dashboard;
     } catch (RuntimeException e) {
       dashboard.close();
@@ -127,6 +125,13 @@ public final class LabDashboard implements AutoCloseable {
     lab = newLab;
     control = LabControlServer.start(newLab, options.directory(), time);
     return newLab;
+  }
+
+  /** Imports the inventory once the instance is ready, and waits until all clusters are healthy. */
+  public void startMonitoring(UnaryOperator<InventoryForm> change) {
+    awaitReady();
+    importInventory(change);
+    awaitHealthy();
   }
 
   public void awaitReady() {

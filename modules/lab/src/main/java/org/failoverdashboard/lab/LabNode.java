@@ -1,12 +1,11 @@
 package org.failoverdashboard.lab;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.jspecify.annotations.Nullable;
@@ -98,10 +97,8 @@ public record LabNode(
     if (!server.isRunning()) {
       return false;
     }
-    try (Connection connection = server.connect("postgres");
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql)) {
-      return row.next() && row.getBoolean(1);
+    try (Connection connection = server.connect("postgres")) {
+      return Sql.one(connection, sql, row -> row.getBoolean(1));
     } catch (SQLException e) {
       return false;
     }

@@ -37,40 +37,31 @@ public final class LabPgBouncer implements AutoCloseable {
     homeDirectory = Files.createDirectories(directory.resolve("pgbouncer-" + port));
     login = cluster.writer();
     ProcessUser.detect().chown(homeDirectory);
-    ProcessUser.detect()
-        .chown(
-            Files.writeString(
-                homeDirectory.resolve("users"),
-                "\"%s\" \"%s\"\n".formatted(login.user(), login.password())));
+    write(
+        homeDirectory.resolve("users"),
+        "\"%s\" \"%s\"\n".formatted(login.user(), login.password()));
     for (LabNode node : cluster.nodes()) {
       HostPort server = backendAddress.apply(node);
-      ProcessUser.detect()
-          .chown(
-              Files.writeString(
-                  file(node.name()),
-                  """
-                  [databases]
-                  %s = host=%s port=%d dbname=%s
-                  undeclared = host=%2$s port=%3$d dbname=%4$s
-                  [pgbouncer]
-                  listen_addr = 127.0.0.1
-                  listen_port = %d
-                  unix_socket_dir =
-                  auth_type = scram-sha-256
-                  auth_file = users
-                  admin_users = %s
-                  pool_mode = transaction
-                  default_pool_size = 10
-                  server_login_retry = 1
-                  ignore_startup_parameters = extra_float_digits
-                  """
-                      .formatted(
-                          DATABASE,
-                          server.host(),
-                          server.port(),
-                          login.database(),
-                          port,
-                          login.user())));
+      write(
+          file(node.name()),
+          """
+          [databases]
+          %s = host=%s port=%d dbname=%s
+          undeclared = host=%2$s port=%3$d dbname=%4$s
+          [pgbouncer]
+          listen_addr = 127.0.0.1
+          listen_port = %d
+          unix_socket_dir =
+          auth_type = scram-sha-256
+          auth_file = users
+          admin_users = %s
+          pool_mode = transaction
+          default_pool_size = 10
+          server_login_retry = 1
+          ignore_startup_parameters = extra_float_digits
+          """
+              .formatted(
+                  DATABASE, server.host(), server.port(), login.database(), port, login.user()));
     }
     process =
         ChildProcess.start(
@@ -85,6 +76,10 @@ public final class LabPgBouncer implements AutoCloseable {
       process.killTree();
       throw new IOException("PgBouncer did not start: " + process.logTail());
     }
+  }
+
+  private static void write(Path file, String text) throws IOException {
+    ProcessUser.detect().chown(Files.writeString(file, text));
   }
 
   public int port() {

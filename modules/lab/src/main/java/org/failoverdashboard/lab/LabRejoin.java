@@ -11,16 +11,7 @@ import org.failoverdashboard.common.postgres.Sql;
  * Makes a node a standby of the current primary by a fresh copy. Starting a crashed primary
  * directly as a standby may diverge; a copy never does.
  */
-final class LabRejoin {
-  private final LabCluster cluster;
-  private final LabNode node;
-  private final LabNode primary;
-
-  LabRejoin(LabCluster cluster, LabNode node, LabNode primary) {
-    this.cluster = cluster;
-    this.node = node;
-    this.primary = primary;
-  }
+record LabRejoin(LabCluster cluster, LabNode node, LabNode primary) {
 
   /** Can be repeated without harm; false when there was nothing to do. */
   boolean run() {

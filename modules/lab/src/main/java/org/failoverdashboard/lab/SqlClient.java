@@ -1,13 +1,13 @@
 package org.failoverdashboard.lab;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.embedded.PostgresServer;
 
 /**
@@ -47,11 +47,8 @@ public final class SqlClient {
 
   /** One after the other in one session. */
   public void execute(String... statements) {
-    try (Connection connection = source.connect();
-        Statement statement = connection.createStatement()) {
-      for (String sql : statements) {
-        statement.execute(sql);
-      }
+    try (Connection connection = source.connect()) {
+      Sql.execute(connection, statements);
     } catch (SQLException failure) {
       throw queryFailure(String.join("; ", statements), failure);
     }
@@ -59,12 +56,8 @@ public final class SqlClient {
 
   /** How many rows it changed. */
   public int update(String sql, String... parameters) {
-    try (Connection connection = source.connect();
-        PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < parameters.length; i++) {
-        statement.setString(i + 1, parameters[i]);
-      }
-      return statement.executeUpdate();
+    try (Connection connection = source.connect()) {
+      return Sql.update(connection, sql, (Object[]) parameters);
     } catch (SQLException failure) {
       throw queryFailure(sql, failure);
     }

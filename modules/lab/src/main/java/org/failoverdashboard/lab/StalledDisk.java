@@ -56,7 +56,8 @@ public final class StalledDisk implements AutoCloseable {
   private static StalledDisk stopFlushingBackend(PostgresServer server, Time time)
       throws SQLException, InterruptedException {
     Connection session = server.connect("postgres");
-    ProcessHandle backend = ProcessHandle.of(backendPid(session)).orElseThrow();
+    long pid = Sql.one(session, "SELECT pg_backend_pid()", row -> row.getLong(1));
+    ProcessHandle backend = ProcessHandle.of(pid).orElseThrow();
     Sql.execute(
         session,
         "SET synchronous_commit = local",
@@ -79,19 +80,14 @@ public final class StalledDisk implements AutoCloseable {
   }
 
   private static boolean canCommit(PostgresServer server) throws SQLException {
-    try (Connection connection = server.connect("postgres");
-        Statement statement = connection.createStatement()) {
-      statement.execute("SET synchronous_commit = local");
+    try (Connection connection = server.connect("postgres")) {
+      Sql.execute(connection, "SET synchronous_commit = local");
       connection.setNetworkTimeout(Runnable::run, TIMEOUT_MS);
-      statement.execute(COMMIT_SQL);
+      Sql.execute(connection, COMMIT_SQL);
       return true;
     } catch (SQLException timeout) {
       return false;
     }
-  }
-
-  private static long backendPid(Connection session) throws SQLException {
-    return Sql.one(session, "SELECT pg_backend_pid()", row -> row.getLong(1));
   }
 
   /** The disk answers again, and what hung goes on; does nothing for a server that has ended. */

@@ -1,5 +1,6 @@
 package org.failoverdashboard.launcher;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,19 @@ public record CliArguments(List<String> words, Map<String, String> options) {
       options.put(name, arguments.get(i));
     }
     return new CliArguments(List.copyOf(positionals), Map.copyOf(options));
+  }
+
+  /** Parses a command line that must have no positional arguments. */
+  public static CliArguments parse(List<String> arguments, Set<String> knownOptions, String usage) {
+    CliArguments parsed = parse(arguments, knownOptions);
+    if (!parsed.words.isEmpty()) {
+      throw new LauncherException(usage);
+    }
+    return parsed;
+  }
+
+  public Duration seconds(String name, int defaultValue) {
+    return Duration.ofSeconds(count(name, defaultValue));
   }
 
   public String option(String name, String defaultValue) {

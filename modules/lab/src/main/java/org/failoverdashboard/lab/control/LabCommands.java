@@ -11,14 +11,7 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 
 /** Implements the lab's control commands. Each returns a message for the user. */
-final class LabCommands {
-  private final Lab lab;
-  private final LabSimulations simulations;
-
-  LabCommands(Lab lab, LabSimulations simulations) {
-    this.lab = lab;
-    this.simulations = simulations;
-  }
+record LabCommands(Lab lab, LabSimulations simulations) {
 
   /**
    * Runs a command.
@@ -163,9 +156,9 @@ final class LabCommands {
   }
 
   /** The parameters of a command to the lab. */
-  record Parameters(Map<String, String> given) {
+  record Parameters(Map<String, String> values) {
     Optional<String> optional(String name) {
-      return Optional.ofNullable(given.get(name)).filter(value -> !value.isBlank());
+      return Optional.ofNullable(values.get(name)).filter(value -> !value.isBlank());
     }
 
     String required(String name) {

@@ -93,11 +93,11 @@ final class LabSimulations implements AutoCloseable {
       return;
     }
     threadsById.remove(id, Thread.currentThread());
-    links.forEach(link -> link.remove(id));
+    links.forEach(link -> link.proxy().remove(id));
   }
 
   private static void apply(String id, List<SimulatedLink> links, LinkFault fault) {
-    links.forEach(link -> link.apply(id, fault));
+    links.forEach(link -> link.proxy().add(id, link.peer(), fault));
   }
 
   /** Returns when its thread has changed its last link. */
@@ -121,13 +121,6 @@ final class LabSimulations implements AutoCloseable {
    * @param peer the node that streams through the proxy; null for whoever does
    */
   private record SimulatedLink(FaultProxy proxy, @Nullable String peer) {
-    void apply(String id, LinkFault fault) {
-      proxy.add(id, peer, fault);
-    }
-
-    void remove(String id) {
-      proxy.remove(id);
-    }
 
     /**
      * All that is meant by {@code cluster} and {@code node}: its links to the other nodes, and

@@ -45,7 +45,7 @@ public final class FaultProxy implements AutoCloseable {
 
   /** A proxy whose peers are all treated alike. */
   public static FaultProxy forClients(HostPort server, Time time) {
-    return open(server, false, time);
+    return startServing(server, false, time, listen());
   }
 
   /**
@@ -66,11 +66,7 @@ public final class FaultProxy implements AutoCloseable {
 
   /** A proxy that knows its peers by the {@code application_name} they start with. */
   public static FaultProxy forReplication(HostPort server, Time time) {
-    return open(server, true, time);
-  }
-
-  private static FaultProxy open(HostPort server, boolean identifiesPeers, Time time) {
-    return startServing(server, identifiesPeers, time, listen());
+    return startServing(server, true, time, listen());
   }
 
   private static FaultProxy startServing(

@@ -11,29 +11,10 @@ import java.util.Optional;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.lab.network.LinkFault.Direction;
 
-/** One connection through a proxy: two pumps, one for each direction. */
-final class ProxiedConnection {
-  private final Socket client;
-  private final Socket server;
-  private final InputStream fromClient;
-  private final String peer;
-  private final ProxyLinks links;
-  private final Time time;
 
-  private ProxiedConnection(
-      Socket client,
-      Socket server,
-      InputStream fromClient,
-      String peer,
-      ProxyLinks links,
-      Time time) {
-    this.client = client;
-    this.server = server;
-    this.fromClient = fromClient;
-    this.peer = peer;
-    this.links = links;
-    this.time = time;
-  }
+
+/** One connection through a proxy: two pumps, one for each direction. */
+record ProxiedConnection(Socket client, Socket server, InputStream fromClient, String peer, ProxyLinks links, Time time) {
 
   static ProxiedConnection open(
       Socket client, Socket server, boolean identifiesPeer, ProxyLinks links, Time time)
@@ -52,9 +33,7 @@ final class ProxiedConnection {
     return new ProxiedConnection(client, server, in, peer, links, time);
   }
 
-  String peer() {
-    return peer;
-  }
+
 
   /** Carries bytes both ways until one side ends. */
   void pump() {

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
+
+
 /** One browser's WebSocket. It is used by the thread of its {@link SocketLoop} only. */
 final class BrowserSocket implements FrameParser.Sink {
   private final SocketLoop loop;
@@ -103,7 +105,6 @@ final class BrowserSocket implements FrameParser.Sink {
   }
 
   private void onUnnumbered(ReceivedPush push, FrameCounts counts) {
-    counts.unnumbered++;
     counts.lost += Math.max(0, push.seq() - lastSequence);
     lastSequence = Math.max(lastSequence, push.seq());
   }

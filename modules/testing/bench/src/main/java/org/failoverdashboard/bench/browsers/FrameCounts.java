@@ -2,6 +2,8 @@ package org.failoverdashboard.bench.browsers;
 
 import org.failoverdashboard.bench.Histogram;
 
+
+
 /**
  * Counts the WebSocket frames received in an interval. One thread updates it and then passes it to
  * the reader.
@@ -11,7 +13,6 @@ public final class FrameCounts {
   public long frames;
   public long bytes;
   public long changes;
-  long unnumbered;
   public long lost;
   public long disordered;
 
@@ -20,7 +21,6 @@ public final class FrameCounts {
     frames += other.frames;
     bytes += other.bytes;
     changes += other.changes;
-    unnumbered += other.unnumbered;
     lost += other.lost;
     disordered += other.disordered;
   }

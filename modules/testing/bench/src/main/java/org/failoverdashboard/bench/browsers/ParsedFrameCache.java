@@ -4,10 +4,9 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
 
@@ -21,7 +20,7 @@ final class ParsedFrameCache {
 
   private record Key(String beginning, String end, int length) {}
 
-  private final Map<Key, List<ReceivedPush>> cache = new LinkedHashMap<>();
+  private final SequencedMap<Key, List<ReceivedPush>> cache = new LinkedHashMap<>();
 
   /** A text frame. */
   List<ReceivedPush> parseText(byte[] bytes, int from, int length) {
@@ -42,14 +41,12 @@ final class ParsedFrameCache {
   }
 
   private static byte[] inflate(byte[] bytes, int from, int length) {
-    Inflater inflater = new Inflater(true);
-    try (InflaterInputStream text =
-        new InflaterInputStream(new ByteArrayInputStream(bytes, from, length), inflater)) {
+    try (Inflater inflater = new Inflater(true);
+        InflaterInputStream text =
+            new InflaterInputStream(new ByteArrayInputStream(bytes, from, length), inflater)) {
       return text.readAllBytes();
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot decompress the pushed message", e);
-    } finally {
-      inflater.end();
     }
   }
 
@@ -64,9 +61,7 @@ final class ParsedFrameCache {
   private List<ReceivedPush> store(Key key, List<ReceivedPush> messages) {
     cache.put(key, messages);
     if (cache.size() > MAX_ENTRIES) {
-      Iterator<Key> oldest = cache.keySet().iterator();
-      oldest.next();
-      oldest.remove();
+      cache.pollFirstEntry();
     }
     return messages;
   }

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -39,13 +38,9 @@ public record ReceivedPush(String type, long seq, long atMicros, int parts, Stri
   static List<ReceivedPush> parse(byte[] text, int from, int length) {
     try {
       JsonNode frame = JSON.readTree(text, from, length);
-      List<ReceivedPush> messages = new ArrayList<>();
-      if (frame.isArray()) {
-        frame.forEach(message -> messages.add(parse(message)));
-      } else {
-        messages.add(parse(frame));
-      }
-      return messages;
+      return frame.isArray()
+          ? frame.valueStream().map(ReceivedPush::parse).toList()
+          : List.of(parse(frame));
     } catch (IOException e) {
       throw new UncheckedIOException("The pushed message is not valid JSON", e);
     }

@@ -76,8 +76,7 @@ public final class InstanceCrashTrial {
   private CrashTrialResult runKills(DashboardServer dashboardServer, int kills)
       throws SQLException {
     UUID incident = createIncident();
-    Set<UUID> acknowledged;
-    long unacknowledged;
+
     try (NoteClients clients =
         NoteClients.start(dashboardServer, incident, commandContext.time())) {
       for (int i = 0; i < kills; i++) {
@@ -87,10 +86,8 @@ public final class InstanceCrashTrial {
       }
       awaitAcknowledgment(clients);
       clients.close();
-      acknowledged = clients.acknowledgedIds();
-      unacknowledged = clients.unacknowledgedCount();
+      return buildResult(clients.acknowledgedIds(), clients.unacknowledgedCount());
     }
-    return buildResult(acknowledged, unacknowledged);
   }
 
   private void kill(DashboardServer dashboardServer, int round) {
@@ -199,8 +196,7 @@ public final class InstanceCrashTrial {
             "select id from event where type = 'incident.note_added'",
             row -> row.getObject(1, UUID.class));
     Set<UUID> distinctIds = new HashSet<>(storedIds);
-    Set<UUID> left = new HashSet<>(acknowledged);
-    left.removeAll(distinctIds);
-    return new Counted(storedIds.size(), left.size(), storedIds.size() - distinctIds.size());
+    long missing = acknowledged.stream().filter(id -> !distinctIds.contains(id)).count();
+    return new Counted(storedIds.size(), missing, storedIds.size() - distinctIds.size());
   }
 }

@@ -1,5 +1,7 @@
 package org.failoverdashboard.bench.failover;
 
+import static org.failoverdashboard.bench.failover.FailoverBenchResult.formatRow;
+
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.nio.file.Path;
@@ -8,7 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.ToDoubleFunction;
+import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.lab.BaselineFailover;
 import org.failoverdashboard.lab.BaselineFailover.Moments;
@@ -19,7 +21,6 @@ import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.ShutdownHook;
-import org.failoverdashboard.launcher.StateDirectory;
 
 /**
  * Measures a minimal failover for {@code ./failover bench floor}. It is the baseline for {@code
@@ -30,8 +31,6 @@ public final class BaselineFailoverBench {
 
   /** Keeps the rejoin's copy from delaying the first commit of another client. */
   private static final Duration REJOIN_DELAY = Duration.ofMillis(300);
-
-  private static final String ROW_FORMAT = "%-34s %8.1f %8.1f %8.1f %8.1f%n";
 
   /**
    * As it is written.
@@ -47,8 +46,7 @@ public final class BaselineFailoverBench {
     CliArguments options =
         CliArguments.parse(arguments, Set.of("runs", "proxies", "set", "wal-segment-mb"));
     int runs = options.count("runs", 20);
-    Path directory = StateDirectory.of(commandContext.repository(), "bench");
-    StateDirectory.lockAndClear(directory, "A benchmark");
+    Path directory = BenchSetup.directory(commandContext, "bench", "A benchmark");
     LabSpec spec =
         LabSpec.synchronous("bare", directory.resolve("bare"), FailoverBench.REGIONS)
             .walSegmentsOf(options.walSegment(LabSpec.WAL_SEGMENT_MEGABYTES))
@@ -61,11 +59,9 @@ public final class BaselineFailoverBench {
       commandContext.pause(SETTLE_TIME);
       results.add(runOnce(FailoverScenario.KILL, cluster, commandContext));
     }
-    commandContext.console().print(formatTable(results));
-    Path file = commandContext.repository().resolve("target/bench/floor.json");
-    ResultFile.write(
-        file, new Result(effectiveSpec.proxied(), effectiveSpec.walSegmentMegabytes(), results));
-    commandContext.console().print("Written to " + file);
+    Result result =
+        new Result(effectiveSpec.proxied(), effectiveSpec.walSegmentMegabytes(), results);
+    ResultFile.report(commandContext, "floor", result, formatTable(results));
   }
 
   /** Replaces the primary after a kill or in a switchover, and rejoins it. */
@@ -93,21 +89,9 @@ public final class BaselineFailoverBench {
   private static String formatTable(List<Moments> results) {
     return results.size()
         + " minimal failovers\n"
-        + String.format("%-34s %8s %8s %8s %8s%n", "ms", "min", "median", "p95", "max")
+        + FailoverBenchResult.TABLE_HEADER
         + formatRow("fault to detected", results, Moments::detected)
         + formatRow("fault to promoted", results, Moments::promoted)
         + formatRow("fault to first commit acknowledged", results, Moments::written);
-  }
-
-  private static String formatRow(
-      String name, List<Moments> results, ToDoubleFunction<Moments> metric) {
-    double[] sorted = results.stream().mapToDouble(metric).sorted().toArray();
-    return String.format(
-        ROW_FORMAT,
-        name,
-        sorted[0],
-        FailoverBenchResult.percentile(sorted, 0.5),
-        FailoverBenchResult.percentile(sorted, 0.95),
-        sorted[sorted.length - 1]);
   }
 }

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.embedded.ChildProcess;
@@ -29,7 +30,6 @@ import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.ShutdownHook;
-import org.failoverdashboard.launcher.StateDirectory;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.PoolerForm;
@@ -55,8 +55,7 @@ public final class ClientsBench {
 
   private ClientsBench(CommandContext context) {
     this.context = context;
-    directory = StateDirectory.of(context.repository(), "bench");
-    StateDirectory.lockAndClear(directory, "A benchmark");
+    directory = BenchSetup.directory(context, "bench", "A benchmark");
     PortAllocator ports = PortAllocator.shared();
     dashboard =
         LabDashboard.start(
@@ -78,7 +77,7 @@ public final class ClientsBench {
   public static void run(List<String> arguments, CommandContext context) {
     CliArguments options = CliArguments.parse(arguments, Set.of("runs", "settle"));
     int runs = options.count("runs", 20);
-    Duration settleTime = Duration.ofSeconds(options.count("settle", 30));
+    Duration settleTime = options.seconds("settle", 30);
     if (!Files.exists(Path.of("/usr/sbin/pgbouncer"))
         || !Files.exists(Path.of("/usr/sbin/haproxy"))
         || !Files.exists(Path.of("/usr/bin/pgbench"))) {
@@ -103,7 +102,8 @@ public final class ClientsBench {
     ChildProcess haproxy = startHaproxy(proxy);
     try {
       ResultFile.write(
-          context.repository().resolve("target/bench/clients.json"),
+          context,
+          "clients",
           List.of(measure("direct", LabNode::address, runs), measure("haproxy", _ -> proxy, runs)));
     } finally {
       haproxy.killTree();
@@ -253,12 +253,8 @@ public final class ClientsBench {
   }
 
   private void await(String description, BooleanSupplier condition) {
-    long deadline = context.time().nanoTime() + TIMEOUT.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (context.time().nanoTime() - deadline > 0) {
-        throw new LauncherException("Timed out waiting until " + description + ".");
-      }
-      context.pause(Duration.ofMillis(200));
+    if (!context.await(TIMEOUT, Duration.ofMillis(200), condition)) {
+      throw new LauncherException("Timed out waiting until " + description + ".");
     }
   }
 

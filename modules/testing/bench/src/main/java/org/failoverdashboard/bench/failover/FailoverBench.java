@@ -5,6 +5,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import org.failoverdashboard.bench.BenchSetup;
+import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.lab.DemoTopology;
@@ -15,12 +17,11 @@ import org.failoverdashboard.lab.network.RegionLatency;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.launcher.ShutdownHook;
-import org.failoverdashboard.launcher.StateDirectory;
-import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
+
+
 
 /**
  * Measures failovers for {@code ./failover bench failover}. Each run injects a primary failure
@@ -42,28 +43,13 @@ public final class FailoverBench {
   }
 
   private void measure() {
-    Path directory = StateDirectory.of(commandContext.repository(), "bench");
-    StateDirectory.lockAndClear(directory, "A benchmark");
-    LabDashboard.Options options =
-        LabDashboard.Options.onFreePorts(
-            commandContext.repository(), directory, commandContext.variables());
-    LabDashboard dashboard = LabDashboard.starting(options, commandContext.time());
-    ShutdownHook.register("end-bench", dashboard::close);
+    Path directory = BenchSetup.directory(commandContext, "bench", "A benchmark");
+    LabDashboard dashboard =
+        BenchSetup.dashboard(commandContext, commandContext.repository(), directory);
     CliConsole console = commandContext.console();
     console.step(
         "Starting Failover Dashboard and three servers", () -> startLab(dashboard, directory));
     measure(dashboard);
-  }
-
-  /** The kill scenario is also written to failover.json. */
-  private Path writeResult(FailoverScenario scenario, FailoverBenchResult result) {
-    Path directory = commandContext.repository().resolve("target/bench");
-    if (scenario == FailoverScenario.KILL) {
-      result.write(directory.resolve("failover.json"));
-    }
-    Path file = directory.resolve(settings.resultFileName(scenario));
-    result.write(file);
-    return file;
   }
 
   private void startLab(LabDashboard dashboard, Path directory) {
@@ -79,16 +65,16 @@ public final class FailoverBench {
     if (settings.latency()) {
       RegionLatency.apply(cluster(dashboard), DemoTopology.INSTANCE_REGION);
     }
-    dashboard.awaitReady();
-    dashboard.importInventory(this::withoutCoolDown);
-    dashboard.awaitHealthy();
+    dashboard.startMonitoring(this::withoutCoolDown);
   }
 
   private void measure(LabDashboard dashboard) {
     LabCluster cluster = cluster(dashboard);
     try (BenchClients clients =
         BenchClients.start(cluster, settings.commitTimeout(), commandContext.time())) {
-      warmUp();
+      // The JIT compiler uses both cores for a while after startup.
+      String description = "Warming up for " + settings.settle().toSeconds() + " s";
+      commandContext.console().step(description, () -> commandContext.pause(settings.settle()));
       for (FailoverScenario scenario : settings.scenarios()) {
         FailoverTrial trial =
             new FailoverTrial(scenario, dashboard, cluster, clients, commandContext);
@@ -116,7 +102,12 @@ public final class FailoverBench {
   }
 
   private void report(FailoverScenario scenario, FailoverBenchResult result) {
-    Path file = writeResult(scenario, result);
+    if (scenario == FailoverScenario.KILL) {
+      ResultFile.write(commandContext, "failover", result);
+    }
+    Path file =
+        commandContext.repository().resolve("target/bench/" + settings.resultFileName(scenario));
+    ResultFile.write(file, result);
     CliConsole console = commandContext.console();
     console.print("");
     console.print(
@@ -133,15 +124,6 @@ public final class FailoverBench {
     console.print("Written to " + file);
   }
 
-  /** The JIT compiler uses both cores for a while after startup. */
-  private void warmUp() {
-    commandContext
-        .console()
-        .step(
-            "Warming up for " + settings.settle().toSeconds() + " s",
-            () -> commandContext.pause(settings.settle()));
-  }
-
   /** The runs are only seconds apart. */
   private InventoryForm withoutCoolDown(InventoryForm inventory) {
     Long maxLossBytes = settings.sync() ? null : Long.valueOf(DemoTopology.CATALOG_MAX_LOSS_BYTES);
@@ -151,17 +133,7 @@ public final class FailoverBench {
         PolicyForm.fastest(maxLossBytes, 0L, 0L)
             .with(PolicyField.ON_SILENCE_WITHOUT_QUORUM, onUnresponsive)
             .with(PolicyField.PROFILE, settings.profile().word());
-    return withPolicy(inventory, policy);
-  }
-
-  /** A copy with that policy for every cluster. */
-  static InventoryForm withPolicy(InventoryForm inventory, PolicyForm policy) {
-    List<ClusterForm> clusters = inventory.clusters() == null ? List.of() : inventory.clusters();
-    return new InventoryForm(
-        inventory.regions(),
-        clusters.stream()
-            .map(c -> new ClusterForm(c.name(), policy, c.paused(), c.tags(), c.nodes()))
-            .toList());
+    return DemoTopology.withPolicies(inventory, _ -> policy);
   }
 
   private static LabCluster cluster(LabDashboard dashboard) {

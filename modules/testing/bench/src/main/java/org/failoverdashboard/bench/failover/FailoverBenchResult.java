@@ -2,11 +2,9 @@ package org.failoverdashboard.bench.failover;
 
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
-import org.failoverdashboard.bench.ResultFile;
 
 /**
  * What {@code bench failover} measured.
@@ -27,6 +25,8 @@ public record FailoverBenchResult(
     String pg,
     List<Run> runs) {
   private static final String ROW_FORMAT = "%-34s %8.1f %8.1f %8.1f %8.1f%n";
+  static final String TABLE_HEADER =
+      "%-34s %8s %8s %8s %8s%n".formatted("ms", "min", "median", "p95", "max");
   private static final List<String> PHASES =
       List.of("confirmed", "fenced", "promoted", "writable", "published", "streaming_again");
 
@@ -57,44 +57,34 @@ public record FailoverBenchResult(
     }
   }
 
-  void write(Path file) {
-    ResultFile.write(file, this);
-  }
-
   /** Minimum, median, 95th percentile and maximum of each figure. */
   String formatTable() {
-    StringBuilder table = new StringBuilder();
-    table.append(String.format("%-34s %8s %8s %8s %8s%n", "ms", "min", "median", "p95", "max"));
-    appendRow(table, "RTO: last to first commit", Run::rtoMs);
-    appendRow(table, "detection: fault to confirmed", Run::detectMs);
-    appendRow(table, "promotion: confirmed to promoted", Run::promoteMs);
+    StringBuilder table = new StringBuilder(TABLE_HEADER);
+    table.append(formatRow("RTO: last to first commit", runs, Run::rtoMs));
+    table.append(formatRow("detection: fault to confirmed", runs, Run::detectMs));
+    table.append(formatRow("promotion: confirmed to promoted", runs, Run::promoteMs));
     for (String phase : PHASES) {
-      appendRow(
-          table, "suspected to " + phase, run -> run.phasesMs().getOrDefault(phase, Double.NaN));
+      table.append(
+          formatRow(
+              "suspected to " + phase,
+              runs,
+              run -> run.phasesMs().getOrDefault(phase, Double.NaN)));
     }
     long lostRows = runs.stream().mapToLong(Run::lostRows).sum();
     long lateCommits = runs.stream().mapToLong(Run::lateCommits).sum();
-    table
-        .append("acknowledged rows lost in ")
-        .append(runs.size())
-        .append(" runs: ")
-        .append(lostRows);
-    table.append(", acknowledged by two nodes at once: ").append(lateCommits);
-    return table.toString();
+    return table
+        + "acknowledged rows lost in %s runs: %s, acknowledged by two nodes at once: %s"
+            .formatted(runs.size(), lostRows, lateCommits);
   }
 
-  private void appendRow(StringBuilder table, String name, ToDoubleFunction<Run> metric) {
+  /** Returns an empty string if no run has the metric. */
+  static <T> String formatRow(String name, List<T> runs, ToDoubleFunction<T> metric) {
     double[] sorted = runs.stream().mapToDouble(metric).filter(Double::isFinite).sorted().toArray();
-    if (sorted.length > 0) {
-      table.append(
-          String.format(
-              ROW_FORMAT,
-              name,
-              sorted[0],
-              percentile(sorted, 0.5),
-              percentile(sorted, 0.95),
-              sorted[sorted.length - 1]));
+    if (sorted.length == 0) {
+      return "";
     }
+    return ROW_FORMAT.formatted(
+        name, sorted[0], percentile(sorted, 0.5), percentile(sorted, 0.95), percentile(sorted, 1));
   }
 
   /** The smallest value that at least this share of all values does not exceed. */

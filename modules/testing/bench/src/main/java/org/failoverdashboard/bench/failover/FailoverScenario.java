@@ -1,7 +1,6 @@
 package org.failoverdashboard.bench.failover;
 
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.lab.DashboardClient;
@@ -91,13 +90,13 @@ enum FailoverScenario {
   }
 
   static FailoverScenario parse(String text) {
-    Optional<FailoverScenario> match =
-        Stream.of(values()).filter(scenario -> scenario.label().equals(text)).findFirst();
-    return match.orElseThrow(() ->
-        new LauncherException("There is no scenario '" + text + "'; there are: " + allLabels()));
-  }
-
-  private static String allLabels() {
-    return Stream.of(values()).map(FailoverScenario::label).collect(Collectors.joining(", "));
+    for (FailoverScenario scenario : values()) {
+      if (scenario.label().equals(text)) {
+        return scenario;
+      }
+    }
+    String labels =
+        Stream.of(values()).map(FailoverScenario::label).collect(Collectors.joining(", "));
+    throw new LauncherException("There is no scenario '" + text + "'; there are: " + labels);
   }
 }

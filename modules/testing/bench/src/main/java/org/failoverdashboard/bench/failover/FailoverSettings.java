@@ -61,7 +61,7 @@ record FailoverSettings(
         options.isOn("sync", true),
         latency,
         proxies,
-        Duration.ofSeconds(options.count("settle", 30)),
+        options.seconds("settle", 30),
         scenarios,
         options.walSegment(LabSpec.WAL_SEGMENT_MEGABYTES),
         options.settings("set"),

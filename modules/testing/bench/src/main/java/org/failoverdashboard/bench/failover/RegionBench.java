@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.failover.RegionResult.Event;
 import org.failoverdashboard.bench.failover.RegionResult.Outage;
@@ -27,9 +28,6 @@ import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.launcher.ShutdownHook;
-import org.failoverdashboard.launcher.StateDirectory;
-import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 
 /**
@@ -53,59 +51,41 @@ public final class RegionBench {
   private static final Duration SETTLE_TIME = Duration.ofSeconds(3);
 
   private final int clusters;
-  private final Duration settleTime;
   private final CommandContext commandContext;
+  private final Path directory;
+  private final LabDashboard dashboard;
+  private final Map<LabCluster, LabWriter> writers = new LinkedHashMap<>();
 
-  private RegionBench(int clusters, Duration settleTime, CommandContext commandContext) {
+  private RegionBench(int clusters, CommandContext commandContext) {
     this.clusters = clusters;
-    this.settleTime = settleTime;
     this.commandContext = commandContext;
+    directory = BenchSetup.directory(commandContext, "bench", "A benchmark");
+    dashboard = BenchSetup.dashboard(commandContext, commandContext.repository(), directory);
   }
 
   public static void run(List<String> arguments, CommandContext commandContext) {
     CliArguments options = CliArguments.parse(arguments, Set.of("clusters", "settle"));
-    new RegionBench(
-            options.count("clusters", 12),
-            Duration.ofSeconds(options.count("settle", 30)),
-            commandContext)
-        .measure();
+    int clusters = options.count("clusters", 12);
+    Duration settleTime = options.seconds("settle", 30);
+    new RegionBench(clusters, commandContext).measure(settleTime);
   }
 
-  private void measure() {
-    Path directory = StateDirectory.of(commandContext.repository(), "bench");
-    StateDirectory.lockAndClear(directory, "A benchmark");
-    LabDashboard dashboard =
-        LabDashboard.starting(
-            LabDashboard.Options.onFreePorts(
-                commandContext.repository(), directory, commandContext.variables()),
-            commandContext.time());
-    ShutdownHook.register("end-bench", dashboard::close);
+  private void measure(Duration settleTime) {
     CliConsole console = commandContext.console();
     console.step(
-        "Starting Failover Dashboard and " + clusters + " clusters of two servers",
-        () -> startLab(dashboard, directory));
-    Map<LabCluster, LabWriter> writers = new LinkedHashMap<>();
+        "Starting Failover Dashboard and " + clusters + " clusters of two servers", this::startLab);
     dashboard.lab().clusters().forEach(cluster -> writers.put(cluster, startWriter(cluster)));
     console.step("Warming up", () -> commandContext.pause(settleTime));
     List<Event> events = new ArrayList<>();
     try {
-      events.add(
-          measureEvent(
-              "evacuated", dashboard, writers, () -> requestMove(dashboard, "evacuate"), false));
-      events.add(
-          measureEvent(
-              "failed back", dashboard, writers, () -> requestMove(dashboard, "return"), true));
-      events.add(
-          measureEvent(
-              RegionResult.REGION_LOST, dashboard, writers, () -> killRegion(dashboard), false));
+      events.add(measureEvent("evacuated", () -> requestMove("evacuate"), false));
+      events.add(measureEvent("failed back", () -> requestMove("return"), true));
+      events.add(measureEvent(RegionResult.REGION_LOST, this::killRegion, false));
     } finally {
       writers.values().forEach(LabWriter::close);
     }
     RegionResult result = new RegionResult(clusters, events);
-    Path file = commandContext.repository().resolve("target/bench/region.json");
-    ResultFile.write(file, result);
-    console.print(result.formatTable());
-    console.print("Written to " + file);
+    ResultFile.report(commandContext, "region", result, result.formatTable());
     List<String> missedGoals = result.missedGoals();
     if (!missedGoals.isEmpty()) {
       throw new LauncherException(String.join(" ", missedGoals));
@@ -116,7 +96,7 @@ public final class RegionBench {
     return LabWriter.start(cluster, WRITE_INTERVAL, TIMEOUT, commandContext.time());
   }
 
-  private void startLab(LabDashboard dashboard, Path directory) {
+  private void startLab() {
     List<LabSpec> specs = new ArrayList<>();
     for (int number = 1; number <= clusters; number++) {
       String name = "c%02d".formatted(number);
@@ -125,15 +105,9 @@ public final class RegionBench {
           LabSpec.asynchronous(name, directory.resolve(name), REGION, other).withoutProxies());
     }
     dashboard.startLab(specs);
-    dashboard.awaitReady();
-    dashboard.importInventory(RegionBench::withoutCoolDown);
-    dashboard.awaitHealthy();
-  }
-
-  /** One event follows the other. */
-  private static InventoryForm withoutCoolDown(InventoryForm inventory) {
+    // No cool-down, because the events follow each other closely.
     PolicyForm policy = PolicyForm.fastest(DemoTopology.CATALOG_MAX_LOSS_BYTES, 0L, 0L);
-    return FailoverBench.withPolicy(inventory, policy);
+    dashboard.startMonitoring(inventory -> DemoTopology.withPolicies(inventory, _ -> policy));
   }
 
   /**
@@ -141,13 +115,9 @@ public final class RegionBench {
    *
    * @param inHomeRegion whether that is the region; otherwise it is anywhere else
    */
-  private Event measureEvent(
-      String description,
-      LabDashboard dashboard,
-      Map<LabCluster, LabWriter> writers,
-      Runnable action,
-      boolean inHomeRegion) {
-    await("every cluster to be healthy again", () -> isSettled(dashboard));
+  private Event measureEvent(String description, Runnable action, boolean inHomeRegion) {
+
+    await("every cluster to be healthy again", this::isSettled);
     commandContext.pause(SETTLE_TIME);
     long before = commandContext.time().nanoTime();
     Instant startedAt = commandContext.time().now();
@@ -156,9 +126,8 @@ public final class RegionBench {
         await(
             cluster.name() + " to accept writes " + (inHomeRegion ? "in " : "outside ") + REGION,
             () -> isWriting(cluster, writer, inHomeRegion)));
-    await(
-        "the incident of every cluster", () -> phaseTimes(dashboard, startedAt).size() == clusters);
-    Map<String, Map<String, Double>> phases = phaseTimes(dashboard, startedAt);
+    await("the incident of every cluster", () -> phaseTimes(startedAt).size() == clusters);
+    Map<String, Map<String, Double>> phases = phaseTimes(startedAt);
     List<Outage> outages = new ArrayList<>();
     writers.forEach((cluster, writer) ->
         outages.add(
@@ -174,8 +143,7 @@ public final class RegionBench {
   }
 
   /** Of each cluster that takes writes again, by its newest incident since then. */
-  private static Map<String, Map<String, Double>> phaseTimes(
-      LabDashboard dashboard, Instant since) {
+  private Map<String, Map<String, Double>> phaseTimes(Instant since) {
     Map<String, Map<String, Double>> phases = new HashMap<>();
     for (JsonNode incident : dashboard.client().get("/api/v1/incidents?limit=1000").path("items")) {
       Map<String, Double> incidentPhases = FailoverTrial.phaseTimes(incident);
@@ -188,7 +156,7 @@ public final class RegionBench {
   }
 
   /** Old primaries are copied anew, many at once: that takes its time. */
-  private static boolean isSettled(LabDashboard dashboard) {
+  private boolean isSettled() {
     boolean movesEnded =
         dashboard
             .client()
@@ -250,7 +218,7 @@ public final class RegionBench {
         / 1e6;
   }
 
-  private static void requestMove(LabDashboard dashboard, String action) {
+  private void requestMove(String action) {
     Answer answer =
         dashboard
             .client()
@@ -268,7 +236,7 @@ public final class RegionBench {
   }
 
   /** All its hosts lose power at once. */
-  private static void killRegion(LabDashboard dashboard) {
+  private void killRegion() {
     List<CompletableFuture<Void>> kills =
         dashboard.lab().clusters().stream()
             .flatMap(cluster -> cluster.nodes().stream())

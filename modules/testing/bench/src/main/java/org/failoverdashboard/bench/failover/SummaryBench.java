@@ -9,10 +9,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
 import org.failoverdashboard.bench.failover.SummaryResult.Row;
 import org.failoverdashboard.bench.live.LauncherProcess;
+import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabSpec;
@@ -21,7 +23,6 @@ import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.ShutdownHook;
-import org.failoverdashboard.launcher.StateDirectory;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
@@ -46,7 +47,7 @@ public final class SummaryBench {
     CliArguments options =
         CliArguments.parse(arguments, Set.of("runs", "scenario", "set", "settle", "checkout"));
     int runs = options.count("runs", 11);
-    Duration settleTime = Duration.ofSeconds(options.count("settle", 20));
+    Duration settleTime = options.seconds("settle", 20);
     Map<String, String> settings = options.settings("set");
     Path checkout =
         LauncherProcess.checkout(options.option("checkout", context.repository().toString()));
@@ -71,18 +72,13 @@ public final class SummaryBench {
 
   private static SummaryBench start(
       CommandContext context, Path checkout, Map<String, String> settings) {
-    Path directory = StateDirectory.of(context.repository(), "bench");
-    StateDirectory.lockAndClear(directory, "A benchmark");
+    Path directory = BenchSetup.directory(context, "bench", "A benchmark");
     Function<String, LabSpec> spec =
         name ->
             LabSpec.synchronous(name, directory.resolve(name), FailoverBench.REGIONS)
                 .withPostgresDefaults()
                 .with(settings);
-    LabDashboard dashboard =
-        LabDashboard.starting(
-            LabDashboard.Options.onFreePorts(checkout, directory, context.variables()),
-            context.time());
-    ShutdownHook.register("end-bench", dashboard::close);
+    LabDashboard dashboard = BenchSetup.dashboard(context, checkout, directory);
     dashboard.startLab(List.of(spec.apply("direct").withoutProxies(), spec.apply("proxied")));
     LabCluster unmonitored = LabCluster.start(spec.apply("floor").withoutProxies(), context.time());
     ShutdownHook.register("end-floor", unmonitored::close);
@@ -148,13 +144,12 @@ public final class SummaryBench {
 
   private void useProfile(TimingProfile profile) {
     PolicyForm policy = PolicyForm.fastest(null, 0L, 0L).with(PolicyField.PROFILE, profile.word());
-    dashboard.importInventory(inventory -> FailoverBench.withPolicy(inventory, policy));
+    dashboard.importInventory(inventory -> DemoTopology.withPolicies(inventory, _ -> policy));
     dashboard.awaitHealthy();
   }
 
   private void report(SummaryResult result) {
-    Path file = context.repository().resolve("target/bench/summary.json");
-    ResultFile.write(file, result);
+    Path file = ResultFile.write(context, "summary", result);
     context
         .console()
         .print(

@@ -6,11 +6,11 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import javax.sql.DataSource;
+import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.crashes.CrashTrialResult;
 import org.failoverdashboard.bench.crashes.InstanceCrashTrial;
@@ -24,7 +24,6 @@ import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.ShutdownHook;
-import org.failoverdashboard.launcher.StateDirectory;
 import org.flywaydb.core.Flyway;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Measures history write throughput and query latency for {@code ./failover bench history}. It uses
  * a dedicated PostgreSQL server with durable commits and one writer each for events and samples.
  */
-public final class HistoryBench {
+public record HistoryBench(CliArguments options, Path directory, CommandContext commandContext) {
   private static final long REQUIRED_DISK_MB = 4_000;
 
   /** With indexes, and what a checkpoint leaves of the WAL; more than was ever measured. */
@@ -41,38 +40,30 @@ public final class HistoryBench {
   private static final int BYTES_PER_SAMPLE = 150;
   private static final long MEGABYTE = 1_000_000;
 
-  private HistoryBench() {}
-
   public static void run(List<String> arguments, CommandContext commandContext) {
     CliArguments options =
         CliArguments.parse(
             arguments,
-            Set.of("seconds", "days", "nodes", "events", "samples", "kills", "seed", "audit"));
-    if (!options.words().isEmpty()) {
-      throw new LauncherException(
-          "Usage: ./failover bench history [--seconds N] [--days N] [--nodes N]"
-              + " [--events N] [--samples N], or ./failover bench history --audit EVENTS, or"
-              + " ./failover bench history --kills N [--seed N].");
-    }
-    Path directory = StateDirectory.of(commandContext.repository(), "bench-history");
-    StateDirectory.lockAndClear(directory, "The history benchmark");
+            Set.of("seconds", "days", "nodes", "events", "samples", "kills", "seed", "audit"),
+            "Usage: ./failover bench history [--seconds N] [--days N] [--nodes N]"
+                + " [--events N] [--samples N], or ./failover bench history --audit EVENTS, or"
+                + " ./failover bench history --kills N [--seed N].");
+    Path directory = BenchSetup.directory(commandContext, "bench-history", "The history benchmark");
     DiskSpace.require(directory, REQUIRED_DISK_MB, "The history benchmark");
+    HistoryBench bench = new HistoryBench(options, directory, commandContext);
     if (options.options().containsKey("kills")) {
-      runCrashTrial(options, directory, commandContext);
-      return;
+      bench.runCrashTrial();
+    } else if (options.options().containsKey("audit")) {
+      bench.runAuditTrial();
+    } else {
+      bench.runHistoryTrial();
     }
-    if (options.options().containsKey("audit")) {
-      runAuditTrial(options, directory, commandContext);
-      return;
-    }
-    runHistoryTrial(options, directory, commandContext);
   }
 
-  private static void runHistoryTrial(
-      CliArguments options, Path directory, CommandContext commandContext) {
+  private void runHistoryTrial() {
     HistoryTrial.Size size =
         new HistoryTrial.Size(
-            Duration.ofSeconds(options.count("seconds", 60)),
+            options.seconds("seconds", 60),
             options.count("nodes", 10_000),
             options.count("events", 1),
             options.count("samples", 1));
@@ -81,10 +72,8 @@ public final class HistoryBench {
     int days = options.count("days", 90);
     HistoryResult result =
         withDatabase(
-            directory,
-            commandContext,
             controlDatabase -> new HistoryTrial(controlDatabase, size, commandContext).run(days));
-    report("history", result, result.formatTable(), commandContext);
+    ResultFile.report(commandContext, "history", result, "\n" + result.formatTable());
     requireTargetsMet(result.meetsTargets());
   }
 
@@ -94,15 +83,7 @@ public final class HistoryBench {
     }
   }
 
-  private static void report(
-      String name, Object result, String table, CommandContext commandContext) {
-    Path file = commandContext.repository().resolve("target/bench/" + name + ".json");
-    ResultFile.write(file, result);
-    commandContext.console().print("\n" + table + "\nWritten to " + file);
-  }
-
-  private static void runAuditTrial(
-      CliArguments options, Path directory, CommandContext commandContext) {
+  private void runAuditTrial() {
     int events = options.count("audit", 1_000_000);
     DiskSpace.require(
         directory,
@@ -110,15 +91,12 @@ public final class HistoryBench {
         "The audit benchmark");
     AuditResult audit =
         withDatabase(
-            directory,
-            commandContext,
             controlDatabase -> new AuditTrial(controlDatabase, commandContext).run(events));
-    report("history-audit", audit, audit.formatTable(), commandContext);
+    ResultFile.report(commandContext, "history-audit", audit, "\n" + audit.formatTable());
     requireTargetsMet(audit.meetsTargets());
   }
 
-  private static void runCrashTrial(
-      CliArguments options, Path directory, CommandContext commandContext) {
+  private void runCrashTrial() {
     int kills = options.count("kills", 50);
     int seed = options.count("seed", 1);
     CrashTrialResult result =
@@ -127,7 +105,7 @@ public final class HistoryBench {
             .stepWithResult(
                 "Killing " + kills + " times",
                 () -> new InstanceCrashTrial(directory, seed, commandContext).run(kills));
-    report("history-kills", result, result.table(), commandContext);
+    ResultFile.report(commandContext, "history-kills", result, "\n" + result.table());
     if (!result.kept()) {
       throw new LauncherException("The durability check failed.");
     }
@@ -137,8 +115,7 @@ public final class HistoryBench {
     T measure(DataSource controlDatabase) throws SQLException;
   }
 
-  private static <T> T withDatabase(
-      Path directory, CommandContext commandContext, Measuring<T> measuring) {
+  private <T> T withDatabase(Measuring<T> measuring) {
     PostgresServer server =
         new PostgresServer(
             PostgresSettings.of(
@@ -180,12 +157,10 @@ public final class HistoryBench {
     }
 
     private Connection borrowConnection() throws SQLException {
-      Connection current = connection;
-      if (current == null) {
-        current = source.getConnection();
-        connection = current;
+      if (connection == null) {
+        connection = source.getConnection();
       }
-      Connection target = current;
+      Connection target = connection;
       return proxy(
           Connection.class,
           (method, arguments) ->

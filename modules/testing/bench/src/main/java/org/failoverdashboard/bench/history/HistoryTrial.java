@@ -20,9 +20,12 @@ import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.api.charts.SampleResolution;
 import org.failoverdashboard.history.api.events.HashChainReport;
+import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+
+
 
 /** One run of the benchmark of history against one database. */
 final class HistoryTrial {
@@ -50,7 +53,8 @@ final class HistoryTrial {
   private final Size size;
   private final int nodeCount;
   private final CommandContext commandContext;
-  private final SplittableRandom random = new SplittableRandom(5);
+  private final CliConsole console;
+private final SplittableRandom random = new SplittableRandom(5);
   private final IdGenerator idGenerator;
   private final Instant start;
 
@@ -61,7 +65,8 @@ final class HistoryTrial {
     this.size = size;
     this.nodeCount = size.nodes();
     this.commandContext = commandContext;
-    this.idGenerator = new UuidV7(commandContext.time(), random);
+    this.console = commandContext.console();
+this.idGenerator = new UuidV7(commandContext.time(), random);
     this.start =
         commandContext.time().now().minus(Duration.ofHours(3)).truncatedTo(ChronoUnit.HOURS);
     this.fill = new HistoryFill(sql, start);
@@ -75,14 +80,12 @@ final class HistoryTrial {
     history.createPartitions(SampleResolution.MINUTE, start.minus(Duration.ofDays(days)), end);
     history.createPartitions(SampleResolution.HOUR, start.minus(Duration.ofDays(days)), end);
     List<Double> eventRates =
-        measureRates("Writing events", this::writeEventBatch, EVENT_BATCH_SIZE, size.events());
+        console.stepWithResult("Writing events", () -> sampleRates(this::writeEventBatch, EVENT_BATCH_SIZE, size.events()));
     long eventBytes = tableBytes("event");
     List<Double> sampleRates = writeSamples();
     long sampleBytes = tableBytes("sample");
     double rollUpMs = measureRollUp();
-    commandContext
-        .console()
-        .step("Filling in " + days + " days of minutes and hours", () -> fill.fillAggregates(days));
+    console.step("Filling in " + days + " days of minutes and hours", () -> fill.fillAggregates(days));
     List<HistoryResult.ReadTimes> readTimes = measureReads(days);
     long startNanos = commandContext.time().nanoTime();
     HashChainReport chain = StandaloneHistory.verify(controlDatabase, null);
@@ -105,11 +108,9 @@ final class HistoryTrial {
     // The first makes every node known to the database.
     writeSampleBatch();
     if (size.samples() > 1) {
-      commandContext
-          .console()
-          .step("Filling in older samples", () -> fill.writeSampleBatch(size.samples(), nodeCount));
+      console.step("Filling in older samples", () -> fill.writeSampleBatch(size.samples(), nodeCount));
     }
-    return measureRates("Writing samples", this::writeSampleBatch, nodeCount, 1);
+    return console.stepWithResult("Writing samples", () -> sampleRates(this::writeSampleBatch, nodeCount, 1));
   }
 
   private int eventCount;
@@ -206,14 +207,10 @@ final class HistoryTrial {
     return "chart of " + days + " days";
   }
 
-  /** Does it again and again; how many were written in each whole second. */
-  private List<Double> measureRates(String label, Work work, int batchSize, int minRows) {
-    List<Double> rates = new ArrayList<>();
-    commandContext.console().step(label, () -> rates.addAll(sampleRates(work, batchSize, minRows)));
-    return rates;
-  }
 
-  private List<Double> sampleRates(Work work, int batchSize, int minRows) {
+
+  /** Repeats the work, and returns the rows written in each whole second. */
+private List<Double> sampleRates(Work work, int batchSize, int minRows) {
     List<Double> rates = new ArrayList<>();
     long rows = 0;
     long startNanos = commandContext.time().nanoTime();
@@ -313,27 +310,14 @@ final class HistoryTrial {
               .formatted(seconds);
       sql.execute(
           """
-          insert into %s
-          select at, series.id, %d, %d, %s, %s, %s, %s
-            from generate_series('%s'::timestamptz - interval '%d days',
-                                 '%s'::timestamptz - interval '%d seconds', interval '%d seconds') at
-           cross join (select id from sample_series order by id limit %d) series
+          insert into %1$s
+          select at, series.id, %2$d, %2$d, %3$s, %3$s, %3$s, %3$s
+            from generate_series('%4$s'::timestamptz - interval '%5$d days',
+                                 '%4$s'::timestamptz - interval '%2$d seconds', interval '%2$d seconds') at
+           cross join (select id from sample_series order by id limit %6$d) series
            order by at\
           """
-              .formatted(
-                  table,
-                  seconds,
-                  seconds,
-                  metric,
-                  metric,
-                  metric,
-                  metric,
-                  before,
-                  days,
-                  before,
-                  seconds,
-                  seconds,
-                  CHARTED_NODES));
+              .formatted(table, seconds, metric, before, days, CHARTED_NODES));
       // As autovacuum does before long; until then no index is read alone.
       sql.execute("vacuum (analyze) " + table);
     }

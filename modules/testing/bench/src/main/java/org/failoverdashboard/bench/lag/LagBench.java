@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.lab.LabCluster;
@@ -25,7 +26,6 @@ import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.ShutdownHook;
-import org.failoverdashboard.launcher.StateDirectory;
 
 /**
  * Compares catch-up forecasts with the real time, for {@code ./failover bench lag}. It first checks
@@ -76,8 +76,7 @@ public final class LagBench {
 
   private LagBench(CommandContext context) {
     this.context = context;
-    directory = StateDirectory.of(context.repository(), "bench");
-    StateDirectory.lockAndClear(directory, "A benchmark");
+    directory = BenchSetup.directory(context, "bench", "A benchmark");
     dashboard =
         LabDashboard.start(
             LabDashboard.Options.onFreePorts(context.repository(), directory, Map.of()),
@@ -107,8 +106,7 @@ public final class LagBench {
     Pgbench.initialize(bench.primary);
     bench.checkHealthy(seconds);
     try {
-      ResultFile.write(
-          context.repository().resolve("target/bench/lag.json"), bench.measure(runs, replayShare));
+      ResultFile.write(context, "lag", bench.measure(runs, replayShare));
     } catch (IOException e) {
       throw new LauncherException("The benchmark failed: " + e.getMessage(), e);
     }

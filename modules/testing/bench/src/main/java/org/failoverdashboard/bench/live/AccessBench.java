@@ -5,17 +5,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.Histogram;
-import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.browsers.BrowserSession;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
-import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.ShutdownHook;
-import org.failoverdashboard.launcher.StateDirectory;
 
 /**
  * Measures how slow clients (Slowloris) affect other requests, for {@code ./failover bench access}.
@@ -46,24 +44,25 @@ public final class AccessBench {
 
   /** Runs what the command line asks for. */
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments options = CliArguments.parse(arguments, Set.of("connections", "seconds"));
-    if (!options.words().isEmpty()) {
-      throw new LauncherException(
-          "Usage: ./failover bench access [--connections N] [--seconds N].");
-    }
+    CliArguments options =
+        CliArguments.parse(
+            arguments,
+            Set.of("connections", "seconds"),
+            "Usage: ./failover bench access [--connections N] [--seconds N].");
     new AccessBench(
-            options.count("connections", 1_000),
-            Duration.ofSeconds(options.count("seconds", 30)),
-            commandContext)
+            options.count("connections", 1_000), options.seconds("seconds", 30), commandContext)
         .measure();
   }
 
   private void measure() {
-    Path directory = StateDirectory.of(commandContext.repository(), "bench-access");
-    StateDirectory.lockAndClear(directory, "The access benchmark");
+    Path directory = BenchSetup.directory(commandContext, "bench-access", "The access benchmark");
     CliConsole console = commandContext.console();
+    var settings =
+        DashboardServerSettings.onFreePorts(commandContext.repository(), directory, Map.of());
     DashboardServer dashboardServer =
-        console.stepWithResult("Starting Failover Dashboard", () -> start(directory));
+        console.stepWithResult(
+            "Starting Failover Dashboard",
+            () -> DashboardServer.start(settings, commandContext.time()));
     ShutdownHook.register("end-program", dashboardServer::kill);
     console.step("Waiting until it is ready", dashboardServer::awaitReady);
     RestLoad load =
@@ -85,9 +84,7 @@ public final class AccessBench {
         () -> measureWithSlowSenders(dashboardServer, PARTIAL_BODY, "bodies", load));
     measurements.expectZero(SECTION, "requests not answered with 200", load.failureCount());
     dashboardServer.kill();
-    Path file = commandContext.repository().resolve("target/bench/access.json");
-    ResultFile.write(file, measurements.result(0));
-    console.print("\n" + measurements.formatTable() + "\nWritten to " + file);
+    measurements.report(commandContext, "access", 0);
   }
 
   private void measureWithSlowSenders(
@@ -100,11 +97,5 @@ public final class AccessBench {
       measurements.recordValue(
           SECTION, "slow " + label + " closed by the server", senders.closedCount(), "");
     }
-  }
-
-  private DashboardServer start(Path directory) {
-    return DashboardServer.start(
-        DashboardServerSettings.onFreePorts(commandContext.repository(), directory, Map.of()),
-        commandContext.time());
   }
 }

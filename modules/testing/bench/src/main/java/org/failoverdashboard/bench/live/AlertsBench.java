@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.failoverdashboard.bench.ResultFile;
+import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.servers.ServerKind;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.launcher.CliArguments;
@@ -20,7 +20,6 @@ import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.ShutdownHook;
-import org.failoverdashboard.launcher.StateDirectory;
 
 /**
  * Measures metric scrapes and notifications when a large fleet fails at once, for {@code ./failover
@@ -44,13 +43,13 @@ public final class AlertsBench {
 
   /** Runs what the command line asks for. */
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments options = CliArguments.parse(arguments, Set.of("clusters", "seconds"));
-    if (!options.words().isEmpty()) {
-      throw new LauncherException("Usage: ./failover bench alerts [--clusters N] [--seconds N].");
-    }
+    CliArguments options =
+        CliArguments.parse(
+            arguments,
+            Set.of("clusters", "seconds"),
+            "Usage: ./failover bench alerts [--clusters N] [--seconds N].");
     int clusters = options.count("clusters", 1_000);
-    Path directory = StateDirectory.of(commandContext.repository(), "bench-alerts");
-    StateDirectory.lockAndClear(directory, "The alerts benchmark");
+    Path directory = BenchSetup.directory(commandContext, "bench-alerts", "The alerts benchmark");
     CliConsole console = commandContext.console();
     Measurements measurements = new Measurements();
     try (LoadTestEnvironment environment =
@@ -62,13 +61,11 @@ public final class AlertsBench {
       ShutdownHook.register("end-alerts", environment::close);
       console.step("Warming up", () -> commandContext.pause(SETTLE_TIME));
       console.step("Reading the metrics", () -> measureScrapes(environment, measurements));
-      Duration length = Duration.ofSeconds(options.count("seconds", 60));
+      Duration length = options.seconds("seconds", 60);
       console.step(
           "Stopping every server", () -> measureOutageAlerts(environment, length, measurements));
     }
-    Path file = commandContext.repository().resolve("target/bench/alerts.json");
-    ResultFile.write(file, measurements.result(clusters));
-    console.print("\n" + measurements.formatTable() + "\nWritten to " + file);
+    measurements.report(commandContext, "alerts", clusters);
   }
 
   private static void measureScrapes(LoadTestEnvironment environment, Measurements measurements) {
@@ -104,7 +101,7 @@ public final class AlertsBench {
       if (response.status() >= 300) {
         throw new LauncherException("No alerts can be sent here: " + response.body());
       }
-      ProcessStats processStats = environment.processStats(environment.firstInstance());
+      ProcessStats processStats = environment.processStats();
       ProcessStats.Moment start = processStats.snapshot();
       environment.stopServers();
       environment.commandContext().pause(length);

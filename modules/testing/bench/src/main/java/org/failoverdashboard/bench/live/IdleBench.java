@@ -6,12 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.failoverdashboard.bench.ResultFile;
+import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
-import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.launcher.StateDirectory;
 
 /**
  * {@code ./failover bench idle}: measures the CPU usage of the demo's instance while no browser is
@@ -24,19 +22,18 @@ public final class IdleBench {
 
   /** Runs the benchmark with the given command-line arguments. */
   public static void run(List<String> arguments, CommandContext context) {
-    CliArguments options = CliArguments.parse(arguments, Set.of("baseline", "settle", "seconds"));
-    if (!options.words().isEmpty()) {
-      throw new LauncherException(
-          "Usage: ./failover bench idle [--baseline DIR] [--settle SECONDS] [--seconds N].");
-    }
-    Duration settleTime = Duration.ofSeconds(options.count("settle", 120));
-    Duration length = Duration.ofSeconds(options.count("seconds", 60));
+    CliArguments options =
+        CliArguments.parse(
+            arguments,
+            Set.of("baseline", "settle", "seconds"),
+            "Usage: ./failover bench idle [--baseline DIR] [--settle SECONDS] [--seconds N].");
+    Duration settleTime = options.seconds("settle", 120);
+    Duration length = options.seconds("seconds", 60);
     List<Path> checkouts = new ArrayList<>(List.of(context.repository()));
     if (options.options().containsKey("baseline")) {
       checkouts.add(LauncherProcess.checkout(options.option("baseline", "")));
     }
-    Path directory = StateDirectory.of(context.repository(), "bench-idle");
-    StateDirectory.lockAndClear(directory, "The idle benchmark");
+    Path directory = BenchSetup.directory(context, "bench-idle", "The idle benchmark");
     CliConsole console = context.console();
     List<LauncherProcess> demos = new ArrayList<>();
     try {
@@ -50,9 +47,7 @@ public final class IdleBench {
       console.step("Warming up", () -> context.pause(settleTime));
       Measurements result =
           console.stepWithResult("Measuring", () -> measure(demos, length, context));
-      Path file = context.repository().resolve("target/bench/idle.json");
-      ResultFile.write(file, result.result(DEMO_NODES));
-      console.print("\n" + result.formatTable() + "\nWritten to " + file);
+      result.report(context, "idle", DEMO_NODES);
     } finally {
       demos.forEach(LauncherProcess::stop);
     }

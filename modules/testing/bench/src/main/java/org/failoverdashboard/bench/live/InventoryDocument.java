@@ -1,7 +1,6 @@
 package org.failoverdashboard.bench.live;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.bench.servers.NodeServers;
@@ -23,20 +22,21 @@ final class InventoryDocument {
     for (int i = 0; i < nodeCount; i++) {
       String code = regionCode(i);
       regions.add(
-          mapOf(
+          Map.of(
               "code", code,
               "name", "Place " + i,
               "latitude", -50.0 + i * 37 % 115,
               "longitude", -170.0 + i * 71 % 340,
               "failure_domain", "domain-" + i % 20));
       clusters.add(
-          mapOf(
+          Map.of(
               "name", "cluster-" + i,
               "policy",
-                  mapOf("probe_interval_ms", probeIntervalMs, "silence_limit_ms", SILENCE_LIMIT_MS),
+                  Map.of(
+                      "probe_interval_ms", probeIntervalMs, "silence_limit_ms", SILENCE_LIMIT_MS),
               "nodes", List.of(node(i, code, servers.address(i)))));
     }
-    return mapOf("regions", regions, "clusters", clusters);
+    return Map.of("regions", regions, "clusters", clusters);
   }
 
   static String regionCode(int node) {
@@ -44,7 +44,7 @@ final class InventoryDocument {
   }
 
   private static Map<String, Object> node(int i, String region, HostPort address) {
-    return mapOf(
+    return Map.of(
         "name",
         "node-" + i,
         "region",
@@ -61,13 +61,5 @@ final class InventoryDocument {
         "postgres",
         "password",
         NodeServers.PASSWORD);
-  }
-
-  private static Map<String, Object> mapOf(Object... namesAndValues) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    for (int i = 0; i < namesAndValues.length; i += 2) {
-      fields.put((String) namesAndValues[i], namesAndValues[i + 1]);
-    }
-    return fields;
   }
 }

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.servers.ServerKind;
 import org.failoverdashboard.launcher.CliArguments;
@@ -15,7 +16,8 @@ import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.ShutdownHook;
-import org.failoverdashboard.launcher.StateDirectory;
+
+
 
 /** {@code ./failover bench live}: measures the way from a probe to a browser. */
 public final class LiveBench {
@@ -70,18 +72,17 @@ public final class LiveBench {
             options.count("regions", 1_000),
             options.count("sessions", 1_000),
             options.count("many", 10_000),
-            Duration.ofSeconds(options.count("seconds", 20)),
-            Duration.ofSeconds(options.count("settle", 30)),
+            options.seconds("seconds", 20),
+            options.seconds("settle", 30),
             options.count("runs", 1),
-            Duration.ofSeconds(options.count("warm-up", 150)),
+            options.seconds("warm-up", 150),
             LauncherProcess.checkout(
                 options.option("checkout", commandContext.repository().toString())));
     new LiveBench(settings, commandContext).measure();
   }
 
   private void measure() {
-    Path directory = StateDirectory.of(commandContext.repository(), "live");
-    StateDirectory.lockAndClear(directory, "A benchmark");
+    Path directory = BenchSetup.directory(commandContext, "live", "A benchmark");
     List<Part> singleInstanceParts =
         settings.parts().stream().filter(part -> part != Part.TWO).toList();
     if (!singleInstanceParts.isEmpty()) {
@@ -93,33 +94,28 @@ public final class LiveBench {
           Math.min(TWO_INSTANCE_NODES, settings.regions()),
           List.of(Part.TWO));
     }
-    commandContext.console().print("");
-    commandContext.console().print(measurements.formatTable());
-    commandContext.console().print("Written to " + writeResult());
+    measurements.report(commandContext, "live", settings.regions());
     if (failureCount > 0) {
       throw new LauncherException(failureCount + " parts could not be measured.");
     }
   }
 
-  private Path writeResult() {
-    Path file = commandContext.repository().resolve("target/bench/live.json");
-    ResultFile.write(file, measurements.result(settings.regions()));
-    return file;
-  }
-
   private void measureParts(Path directory, int nodeCount, List<Part> parts) {
-    LoadTestEnvironment[] holder = new LoadTestEnvironment[1];
+
     CliConsole console = commandContext.console();
     CommandContext checkoutContext =
         new CommandContext(
             settings.checkout(), commandContext.variables(), commandContext.time(), console);
-    console.step(
-        "Starting Failover Dashboard and " + nodeCount + " regions with a node each",
-        () ->
-            holder[0] =
+    try (LoadTestEnvironment environment =
+        console.stepWithResult(
+            "Starting Failover Dashboard and " + nodeCount + " regions with a node each",
+            () ->
                 LoadTestEnvironment.start(
-                    directory, settings.servers(), nodeCount, PROBE_INTERVAL_MS, checkoutContext));
-    try (LoadTestEnvironment environment = holder[0]) {
+                    directory,
+                    settings.servers(),
+                    nodeCount,
+                    PROBE_INTERVAL_MS,
+                    checkoutContext))) {
       ShutdownHook.register("end-live", environment::close);
       console.step(
           "Warming up for " + settings.settle().toSeconds() + " s",
@@ -140,16 +136,16 @@ public final class LiveBench {
       failureCount++;
       console.print(part.label() + " could not be measured: " + e);
     }
-    writeResult();
+    ResultFile.write(commandContext, "live", measurements.result(settings.regions()));
   }
 
   private void measure(Part part, LoadTestEnvironment environment) {
     switch (part) {
-      case PROBES -> ProbeBench.measure(environment, settings, measurements);
-      case PUSH -> PushBench.measure(environment, settings, measurements);
-      case PAUSED -> StalledBrowserBench.measure(environment, settings, measurements);
+      case PROBES -> new ProbeBench(environment, settings, measurements).measure();
+      case PUSH -> new PushBench(environment, settings, measurements).measure();
+      case PAUSED -> new StalledBrowserBench(environment, settings, measurements).measure();
       case REST -> RestBench.measure(environment, measurements);
-      case MANY -> PushBench.measureManySessions(environment, settings, measurements);
+      case MANY -> new PushBench(environment, settings, measurements).measureManySessions();
       case TWO -> TwoInstanceBench.measure(environment, settings, measurements);
     }
   }
@@ -170,13 +166,12 @@ public final class LiveBench {
     /** Those named, with commas between, in the order of measuring. */
     static List<Part> parseList(String text) {
       List<String> names = List.of(text.split(",", -1));
-      names.stream()
-          .filter(name -> Stream.of(values()).noneMatch(part -> part.label().equals(name)))
-          .findFirst()
-          .ifPresent(unknownName -> {
-            throw new LauncherException(
-                "There is no part '" + unknownName + "'; there are: " + allLabels() + ".");
-          });
+      for (String name : names) {
+        if (Stream.of(values()).noneMatch(part -> part.label().equals(name))) {
+          throw new LauncherException(
+              "There is no part '" + name + "'; there are: " + allLabels() + ".");
+        }
+      }
       return Stream.of(values()).filter(part -> names.contains(part.label())).toList();
     }
 

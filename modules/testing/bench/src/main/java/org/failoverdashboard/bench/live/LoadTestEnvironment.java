@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.failoverdashboard.bench.browsers.BrowserSession;
+import org.failoverdashboard.bench.browsers.SimulatedBrowsers;
 import org.failoverdashboard.bench.servers.NodeServers;
 import org.failoverdashboard.bench.servers.ReadOnlyToggler;
 import org.failoverdashboard.bench.servers.ServerKind;
@@ -144,32 +147,24 @@ final class LoadTestEnvironment implements AutoCloseable {
 
   private void awaitHealthy(DashboardServer dashboardServer) {
     DashboardClient client = DashboardClient.of(dashboardServer);
-    long limit = commandContext.time().nanoTime() + HEALTHY_TIMEOUT.toNanos();
-    long healthyCount = countHealthy(client);
-    while (healthyCount < nodeCount) {
-      if (commandContext.time().nanoTime() - limit > 0) {
-        if (healthyCount >= nodeCount * MIN_HEALTHY_RATIO) {
-          commandContext
-              .console()
-              .print("Only " + healthyCount + " of " + nodeCount + " clusters are healthy.");
-          return;
-        }
-        throw new LauncherException(
-            "Only " + healthyCount + " of " + nodeCount + " clusters are healthy within 3 min.");
+    AtomicLong healthyCount = new AtomicLong();
+    BooleanSupplier allHealthy =
+        () -> healthyCount.updateAndGet(_ -> countHealthy(client)) >= nodeCount;
+    if (!commandContext.await(HEALTHY_TIMEOUT, Duration.ofMillis(500), allHealthy)) {
+      String message = "Only " + healthyCount + " of " + nodeCount + " clusters are healthy";
+      if (healthyCount.get() < nodeCount * MIN_HEALTHY_RATIO) {
+        throw new LauncherException(message + " within 3 min.");
       }
-      commandContext.pause(Duration.ofMillis(500));
-      healthyCount = countHealthy(client);
+      commandContext.console().print(message + ".");
     }
   }
 
   static long countHealthy(DashboardClient client) {
-    long healthyCount = 0;
-    for (JsonNode cluster : client.get("/api/v1/status").path("clusters")) {
-      if (cluster.path("diagnosis").path("kind").asText().equals("HEALTHY")) {
-        healthyCount++;
-      }
-    }
-    return healthyCount;
+    JsonNode clusters = client.get("/api/v1/status").path("clusters");
+    return clusters
+        .valueStream()
+        .filter(cluster -> cluster.at("/diagnosis/kind").asText().equals("HEALTHY"))
+        .count();
   }
 
   DashboardServer firstInstance() {
@@ -181,8 +176,14 @@ final class LoadTestEnvironment implements AutoCloseable {
     return BrowserSession.signIn(dashboardServer.uri(), dashboardServer.adminPassword());
   }
 
-  ProcessStats processStats(DashboardServer dashboardServer) {
-    return new ProcessStats(dashboardServer.liberty().pid(), commandContext.time());
+  /** Returns browsers that are signed in to the instance and have no sockets yet. */
+  SimulatedBrowsers browsers(DashboardServer dashboardServer) {
+    return new SimulatedBrowsers(signIn(dashboardServer), commandContext);
+  }
+
+  /** Returns the resource usage of the first instance. */
+  ProcessStats processStats() {
+    return new ProcessStats(firstInstance().liberty().pid(), commandContext.time());
   }
 
   int nodeCount() {
@@ -201,17 +202,12 @@ final class LoadTestEnvironment implements AutoCloseable {
   /** About a hundred changes a second, until it is closed. */
   ReadOnlyToggler startFrequentChanges() {
     return ReadOnlyToggler.start(
-        servers.groups().subList(0, lastGroupIndex()), commandContext.time());
+        servers.groups().subList(0, servers.groups().size() - 1), commandContext.time());
   }
 
   /** About ten changes a second, until it is closed. */
   ReadOnlyToggler startInfrequentChanges() {
-    return ReadOnlyToggler.start(
-        servers.groups().subList(lastGroupIndex(), lastGroupIndex() + 1), commandContext.time());
-  }
-
-  private int lastGroupIndex() {
-    return servers.groups().size() - 1;
+    return ReadOnlyToggler.start(List.of(servers.groups().getLast()), commandContext.time());
   }
 
   @Override

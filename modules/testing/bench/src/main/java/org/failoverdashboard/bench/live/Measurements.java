@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.failoverdashboard.bench.Histogram;
+import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.live.LiveBench.Part;
+import org.failoverdashboard.launcher.CommandContext;
 import org.jspecify.annotations.Nullable;
 
 /** Collects benchmark measurements in order. Not thread-safe. */
@@ -48,6 +50,11 @@ final class Measurements {
     return new Result(regions, Runtime.getRuntime().availableProcessors(), List.copyOf(figures));
   }
 
+  /** Writes the result file and prints the table. */
+  void report(CommandContext context, String name, int regions) {
+    ResultFile.report(context, name, result(regions), "\n" + formatTable());
+  }
+
   /** Every figure on a line, and which of them miss what was asked for. */
   String formatTable() {
     return formatTable(figures);
@@ -64,20 +71,17 @@ final class Measurements {
       String limitText =
           figure.atMost() == null
               ? ""
-              : String.format(
-                  Locale.ROOT,
-                  "at most %s  %s",
-                  formatNumber(figure.atMost()),
-                  figure.isMet() ? "met" : "MISSED");
+              : "at most "
+                  + formatNumber(figure.atMost())
+                  + (figure.isMet() ? "  met" : "  MISSED");
       String line =
-          String.format(
-              Locale.ROOT,
-              "%-7s %-52s %12s %-6s %s",
-              figure.part(),
-              figure.what(),
-              formatNumber(figure.value()),
-              figure.unit(),
-              limitText);
+          "%-7s %-52s %12s %-6s %s"
+              .formatted(
+                  figure.part(),
+                  figure.what(),
+                  formatNumber(figure.value()),
+                  figure.unit(),
+                  limitText);
       table.append(line.stripTrailing()).append(System.lineSeparator());
     }
     return table.toString();

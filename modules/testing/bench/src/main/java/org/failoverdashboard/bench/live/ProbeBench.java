@@ -2,10 +2,10 @@ package org.failoverdashboard.bench.live;
 
 import java.time.Duration;
 import java.util.List;
-import org.failoverdashboard.embedded.DashboardServer;
 
 /** Measures the resource cost and maximum rate of probes. */
-final class ProbeBench {
+record ProbeBench(
+    LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
   private static final int DEFAULT_INTERVAL_MS = 1_000;
   private static final List<Integer> INTERVALS_MS = List.of(500, 333, 250, 200);
 
@@ -14,27 +14,23 @@ final class ProbeBench {
 
   private static final Duration RUN_DURATION = Duration.ofSeconds(8);
 
-  private ProbeBench() {}
+  void measure() {
 
-  static void measure(
-      LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
-    DashboardServer dashboardServer = environment.firstInstance();
-    ProcessStats processStats = environment.processStats(dashboardServer);
-    measureInterval(environment, measurements, DEFAULT_INTERVAL_MS, settings.length());
+    ProcessStats processStats = environment.processStats();
+    measureInterval(DEFAULT_INTERVAL_MS, settings.length());
     measurements.recordValue("probes", "instance memory", processStats.residentMb(), "MB");
     measurements.recordValue("probes", "live heap", processStats.liveHeapKb() / 1_024.0, "MB");
     for (int interval : INTERVALS_MS) {
       environment.importInventory(interval);
       environment.commandContext().pause(SETTLE_TIME);
-      measureInterval(environment, measurements, interval, RUN_DURATION);
+      measureInterval(interval, RUN_DURATION);
     }
     environment.importInventory(DEFAULT_INTERVAL_MS);
     environment.commandContext().pause(SETTLE_TIME);
   }
 
-  private static void measureInterval(
-      LoadTestEnvironment environment, Measurements measurements, int intervalMs, Duration length) {
-    ProcessStats processStats = environment.processStats(environment.firstInstance());
+  private void measureInterval(int intervalMs, Duration length) {
+    ProcessStats processStats = environment.processStats();
     String label = "of " + environment.nodeCount() * 1_000 / intervalMs + " probes a second";
     MetricsScraper metricsScraper = MetricsScraper.of(environment.firstInstance());
     double before = metricsScraper.metricSum("failover_probe_seconds_count");

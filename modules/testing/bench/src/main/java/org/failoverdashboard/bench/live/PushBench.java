@@ -6,7 +6,8 @@ import org.failoverdashboard.bench.browsers.SimulatedBrowsers;
 import org.failoverdashboard.bench.servers.ReadOnlyToggler;
 
 /** Measures the latency and resource cost of pushing changes to browsers. */
-final class PushBench {
+record PushBench(
+    LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
   private static final double P99_TARGET_MS = 100;
 
   /** Sending a thousand snapshots leaves a backlog, which is not part of the measurement. */
@@ -16,40 +17,29 @@ final class PushBench {
   private static final double MAX_KB_PER_SESSION = 20;
   private static final Duration MANY_WARM_UP = Duration.ofSeconds(30);
 
-  private PushBench() {}
-
   /** A thousand browsers and a hundred changes a second. Each run opens new sockets. */
-  static void measure(
-      LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
+  void measure() {
     try (ReadOnlyToggler toggler = environment.startFrequentChanges()) {
-      try (SimulatedBrowsers browsers = browsers(environment)) {
+      try (SimulatedBrowsers browsers = environment.browsers(environment.firstInstance())) {
         browsers.open(settings.sessions());
         environment.commandContext().pause(settings.warmUp());
       }
       for (int run = 1; run <= settings.runs(); run++) {
-        try (SimulatedBrowsers browsers = browsers(environment)) {
+        try (SimulatedBrowsers browsers = environment.browsers(environment.firstInstance())) {
           browsers.open(settings.sessions());
           environment.commandContext().pause(CATCH_UP_TIME);
           measurements.recordValue("push", "run", run, "");
-          measureRun(
-              environment,
-              browsers,
-              settings.sessions(),
-              settings.length(),
-              "push",
-              P99_TARGET_MS,
-              measurements);
+          measureRun(browsers, settings.sessions(), "push", P99_TARGET_MS);
         }
       }
     }
   }
 
   /** Ten thousand browsers, ten changes a second. */
-  static void measureManySessions(
-      LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
-    ProcessStats processStats = environment.processStats(environment.firstInstance());
+  void measureManySessions() {
+    ProcessStats processStats = environment.processStats();
     long before = processStats.liveHeapKb();
-    try (SimulatedBrowsers browsers = browsers(environment)) {
+    try (SimulatedBrowsers browsers = environment.browsers(environment.firstInstance())) {
       browsers.open(settings.many());
       environment.commandContext().pause(MANY_WARM_UP);
       double kbPerSession = (processStats.liveHeapKb() - before) / (double) settings.many();
@@ -57,38 +47,19 @@ final class PushBench {
           "many", "heap per session", kbPerSession, "KB", MAX_KB_PER_SESSION);
       try (ReadOnlyToggler toggler = environment.startInfrequentChanges()) {
         environment.commandContext().pause(MANY_WARM_UP);
-        measureRun(
-            environment,
-            browsers,
-            settings.many(),
-            settings.length(),
-            "many",
-            MANY_P99_TARGET_MS,
-            measurements);
+        measureRun(browsers, settings.many(), "many", MANY_P99_TARGET_MS);
       }
     }
   }
 
-  private static SimulatedBrowsers browsers(LoadTestEnvironment environment) {
-    return new SimulatedBrowsers(
-        environment.signIn(environment.firstInstance()), environment.commandContext());
-  }
-
-  private static void measureRun(
-      LoadTestEnvironment environment,
-      SimulatedBrowsers browsers,
-      int sessions,
-      Duration length,
-      String section,
-      double p99Ms,
-      Measurements measurements) {
-    ProcessStats processStats = environment.processStats(environment.firstInstance());
+  private void measureRun(SimulatedBrowsers browsers, int sessions, String section, double p99Ms) {
+    ProcessStats processStats = environment.processStats();
     browsers.restart();
     ProcessStats.Moment start = processStats.snapshot();
-    environment.commandContext().pause(length);
+    environment.commandContext().pause(settings.length());
     double cpuPercent = processStats.cpuSince(start);
     FrameCounts counts = browsers.restart();
-    double seconds = length.toMillis() / 1_000.0;
+    double seconds = settings.length().toMillis() / 1_000.0;
     measurements.recordValue(section, "sessions", sessions, "");
     measurements.recordValue(section, "changes a second", counts.changes / seconds / sessions, "");
     measurements.recordValue(

@@ -11,10 +11,11 @@ import org.failoverdashboard.bench.browsers.FrameCounts;
 import org.failoverdashboard.bench.browsers.ReceivedPush;
 import org.failoverdashboard.bench.browsers.SimulatedBrowsers;
 import org.failoverdashboard.bench.servers.ReadOnlyToggler;
-import org.failoverdashboard.embedded.DashboardServer;
+
+
 
 /** Measures push delivery while some browsers stop reading. */
-final class StalledBrowserBench {
+record StalledBrowserBench(LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
   private static final int PAUSED_BROWSERS = 20;
   private static final double P99_TARGET_MS = 40;
 
@@ -29,10 +30,9 @@ final class StalledBrowserBench {
 
   private static final Duration CATCH_UP_TIME = Duration.ofSeconds(4);
 
-  private StalledBrowserBench() {}
 
   /** What one browser knows of the clusters: the state of each, by its id. */
-  private static final class Known {
+  private static final class BrowserState {
     private final Map<String, String> states = new ConcurrentHashMap<>();
     private final AtomicInteger messages = new AtomicInteger();
 
@@ -54,34 +54,32 @@ final class StalledBrowserBench {
     }
   }
 
-  static void measure(
-      LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
-    DashboardServer dashboardServer = environment.firstInstance();
-    try (SimulatedBrowsers browsers =
-        new SimulatedBrowsers(environment.signIn(dashboardServer), environment.commandContext())) {
-      Known reference = new Known();
+  void measure() {
+
+    try (SimulatedBrowsers browsers = environment.browsers(environment.firstInstance())) {
+      BrowserState reference = new BrowserState();
       browsers.openOne((push, atMicros) -> reference.onPush(push), 0);
-      List<Known> known = new ArrayList<>();
+      List<BrowserState> pausedBrowsers = new ArrayList<>();
       List<SimulatedBrowsers.Member> members = new ArrayList<>();
       for (int i = 0; i < PAUSED_BROWSERS; i++) {
-        Known browser = new Known();
-        known.add(browser);
+        BrowserState browser = new BrowserState();
+        pausedBrowsers.add(browser);
         members.add(
             browsers.openOne((push, atMicros) -> browser.onPush(push), RECEIVE_BUFFER_BYTES));
       }
       browsers.open(settings.sessions() - PAUSED_BROWSERS - 1);
       try (ReadOnlyToggler toggler = environment.startFrequentChanges()) {
         environment.commandContext().pause(WARM_UP);
-        double baselineP99 = countFrames(environment, settings, browsers).latency.ms(0.99);
+        double baselineP99 = countFrames(browsers).latency.ms(0.99);
         measurements.recordValue(
             "paused", "committed to received, p99 while all read", baselineP99, "ms");
         members.forEach(member -> member.reads(false));
-        FrameCounts counts = countFrames(environment, settings, browsers);
+        FrameCounts counts = countFrames(browsers);
         measurements.recordPercentiles(
             "paused", "committed to received by the others", counts.latency, 0.99, P99_TARGET_MS);
         measurements.expectZero("paused", "changes lost by the others", counts.lost);
       }
-      List<Integer> messageCounts = known.stream().map(browser -> browser.messages.get()).toList();
+      int messagesBefore = countMessages(pausedBrowsers);
       members.forEach(member -> member.reads(true));
       environment.commandContext().pause(CATCH_UP_TIME);
       measurements.recordValue(
@@ -89,32 +87,31 @@ final class StalledBrowserBench {
       measurements.recordValue(
           "paused",
           "messages then received by one",
-          averageCatchUpMessages(known, messageCounts),
+          (countMessages(pausedBrowsers) - messagesBefore) / (double) pausedBrowsers.size(),
           "");
       measurements.recordValue(
           "paused", "messages meanwhile received by another", reference.messages.get(), "");
       measurements.expectZero("paused", "paused sessions closed by the server", browsers.closed());
       measurements.expectZero(
-          "paused", "paused sessions without the latest state", countOutOfSync(known, reference));
+          "paused",
+          "paused sessions without the latest state",
+          countOutOfSync(pausedBrowsers, reference));
     }
   }
 
-  private static FrameCounts countFrames(
-      LoadTestEnvironment environment, LiveBench.Settings settings, SimulatedBrowsers browsers) {
+  private FrameCounts countFrames(SimulatedBrowsers browsers) {
     browsers.restart();
     environment.commandContext().pause(settings.length());
     return browsers.restart();
   }
 
-  private static double averageCatchUpMessages(List<Known> known, List<Integer> messageCounts) {
-    double total = 0;
-    for (int i = 0; i < known.size(); i++) {
-      total += known.get(i).messages.get() - messageCounts.get(i);
-    }
-    return total / known.size();
+  private static int countMessages(List<BrowserState> pausedBrowsers) {
+    return pausedBrowsers.stream().mapToInt(browser -> browser.messages.get()).sum();
   }
 
-  private static long countOutOfSync(List<Known> known, Known reference) {
-    return known.stream().filter(browser -> !browser.states.equals(reference.states)).count();
+  private static long countOutOfSync(List<BrowserState> pausedBrowsers, BrowserState reference) {
+    return pausedBrowsers.stream()
+        .filter(browser -> !browser.states.equals(reference.states))
+        .count();
   }
 }

@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
-import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.DemoTopology;
@@ -54,11 +52,11 @@ public final class StartBench {
 
   /** Runs what the command line asks for. */
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments options = CliArguments.parse(arguments, Set.of("release", "settle", "seconds"));
-    if (!options.words().isEmpty()) {
-      throw new LauncherException(
-          "Usage: ./failover bench start [--release DIR] [--settle SECONDS] [--seconds N].");
-    }
+    CliArguments options =
+        CliArguments.parse(
+            arguments,
+            Set.of("release", "settle", "seconds"),
+            "Usage: ./failover bench start [--release DIR] [--settle SECONDS] [--seconds N].");
     String release = options.option("release", "");
     Path command =
         release.isEmpty()
@@ -70,9 +68,7 @@ public final class StartBench {
               .formatted(command));
     }
     new StartBench(command, commandContext)
-        .measure(
-            Duration.ofSeconds(options.count("settle", 120)),
-            Duration.ofSeconds(options.count("seconds", 60)));
+        .measure(options.seconds("settle", 120), options.seconds("seconds", 60));
   }
 
   private void measure(Duration settleTime, Duration length) {
@@ -103,9 +99,7 @@ public final class StartBench {
         MAX_IDLE_CPU_PERCENT);
     restart.launcher().stop();
 
-    Path file = commandContext.repository().resolve("target/bench/start.json");
-    ResultFile.write(file, measurements.result(CLUSTER_COUNT * REGIONS.length));
-    console.print("\n" + measurements.formatTable() + "\nWritten to " + file);
+    measurements.report(commandContext, "start", CLUSTER_COUNT * REGIONS.length);
   }
 
   /**
@@ -139,15 +133,12 @@ public final class StartBench {
   }
 
   private void awaitHealthy() {
-    await(
-        "every cluster to be healthy",
-        () -> LoadTestEnvironment.countHealthy(client) == CLUSTER_COUNT);
-  }
-
-  private void await(String description, BooleanSupplier condition) {
-    if (!commandContext.await(TIMEOUT, POLL_INTERVAL, condition)) {
+    if (!commandContext.await(
+        TIMEOUT, POLL_INTERVAL, () -> LoadTestEnvironment.countHealthy(client) == CLUSTER_COUNT)) {
       throw new LauncherException(
-          "Timed out after " + TIMEOUT.toMinutes() + " minutes waiting for " + description + ".");
+          "Timed out after "
+              + TIMEOUT.toMinutes()
+              + " minutes waiting for every cluster to be healthy.");
     }
   }
 }

@@ -26,10 +26,10 @@ final class TwoInstanceBench {
   /** When the first instance committed what: the cluster's name and its diagnosis. */
   private final Map<String, List<Long>> commitTimes = new ConcurrentHashMap<>();
 
-  private final List<Told> told = new CopyOnWriteArrayList<>();
+  private final List<Delivery> deliveries = new CopyOnWriteArrayList<>();
   private volatile boolean measuring;
 
-  private record Told(String what, long atMicros) {}
+  private record Delivery(String what, long atMicros) {}
 
   private TwoInstanceBench() {}
 
@@ -38,11 +38,8 @@ final class TwoInstanceBench {
     TwoInstanceBench bench = new TwoInstanceBench();
     DashboardServer second = environment.startSecondInstance();
     environment.commandContext().pause(settings.settle());
-    try (SimulatedBrowsers firstBrowsers =
-            new SimulatedBrowsers(
-                environment.signIn(environment.firstInstance()), environment.commandContext());
-        SimulatedBrowsers secondBrowsers =
-            new SimulatedBrowsers(environment.signIn(second), environment.commandContext())) {
+    try (SimulatedBrowsers firstBrowsers = environment.browsers(environment.firstInstance());
+        SimulatedBrowsers secondBrowsers = environment.browsers(second)) {
       firstBrowsers.openOne((push, atMicros) -> bench.recordCommit(push), 0);
       secondBrowsers.openOne(bench::recordPeerView, 0);
       try (ReadOnlyToggler toggler = environment.startInfrequentChanges()) {
@@ -70,14 +67,15 @@ final class TwoInstanceBench {
         && push.type().equals("sees")
         && push.body().path("observer").asText().equals("here")) {
       JsonNode peerView = push.body().path("sees");
-      told.add(new Told(changeKey(peerView.path("cluster"), peerView.path("diagnosis")), atMicros));
+      deliveries.add(
+          new Delivery(changeKey(peerView.path("cluster"), peerView.path("diagnosis")), atMicros));
     }
   }
 
   private void report(Measurements measurements, Duration length) {
     Histogram latency = new Histogram();
     long unmatched = 0;
-    for (Told delivery : told) {
+    for (Delivery delivery : deliveries) {
       OptionalLong commitTime =
           commitTimes.getOrDefault(delivery.what(), List.of()).stream()
               .mapToLong(Long::longValue)

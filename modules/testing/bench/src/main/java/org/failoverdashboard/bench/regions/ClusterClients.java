@@ -2,9 +2,7 @@ package org.failoverdashboard.bench.regions;
 
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -104,12 +102,8 @@ final class ClusterClients implements AutoCloseable {
   int lostRows() {
     Set<Long> missingIds =
         commits.stream().map(Commit::id).collect(Collectors.toCollection(HashSet::new));
-    try (Connection connection = connectAsSuperuser(primaryRegion());
-        Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery("select id from bench")) {
-      while (rows.next()) {
-        missingIds.remove(rows.getLong(1));
-      }
+    try (Connection connection = connectAsSuperuser(primaryRegion())) {
+      Sql.each(connection, "select id from bench", row -> missingIds.remove(row.getLong(1)));
       return missingIds.size();
     } catch (SQLException failure) {
       throw new LauncherException(

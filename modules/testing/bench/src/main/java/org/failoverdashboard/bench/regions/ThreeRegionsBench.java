@@ -153,7 +153,8 @@ public final class ThreeRegionsBench {
         .console()
         .print(rows + " rows were acknowledged. None was lost, and no cluster had two writers.");
     ResultFile.write(
-        context.repository().resolve("target/bench/three-regions.json"),
+        context,
+        "three-regions",
         Map.of("profile", profile, "acknowledged_rows", rows, "rounds", rounds));
   }
 

@@ -29,23 +29,18 @@ public final class ReadOnlyToggler implements AutoCloseable {
   }
 
   private void run() {
-    for (boolean readOnly = true; !stopped; readOnly = !readOnly) {
-      for (NodeServers.Group group : groups) {
-        group.readOnly(readOnly);
-        if (!awaitNextToggle()) {
-          return;
+    try {
+      for (boolean readOnly = true; !stopped; readOnly = !readOnly) {
+        for (NodeServers.Group group : groups) {
+          group.readOnly(readOnly);
+          time.sleep(TOGGLE_INTERVAL);
+          if (stopped) {
+            return;
+          }
         }
       }
-    }
-  }
-
-  private boolean awaitNextToggle() {
-    try {
-      time.sleep(TOGGLE_INTERVAL);
-      return !stopped;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return false;
     }
   }
 

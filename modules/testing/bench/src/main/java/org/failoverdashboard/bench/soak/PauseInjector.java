@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.launcher.LauncherException;
+
+
 
 /**
  * Stalls an instance by suspending its process or forcing a full garbage collection. Not
@@ -22,10 +25,8 @@ final class PauseInjector {
   private final Duration maxPause;
   private final RandomGenerator random;
   private final Time time;
-  private int pauseCount;
-  private int gcCount;
-  private Duration worstPause = Duration.ZERO;
-  private Duration worstGcTime = Duration.ZERO;
+  private final LongSummaryStatistics pauseMillis = new LongSummaryStatistics();
+private final LongSummaryStatistics gcMillis = new LongSummaryStatistics();
 
   PauseInjector(LibertyServer liberty, Duration maxPause, RandomGenerator random, Time time) {
     this.liberty = liberty;
@@ -34,22 +35,10 @@ final class PauseInjector {
     this.time = time;
   }
 
-  int pauseCount() {
-    return pauseCount;
-  }
+  LongSummaryStatistics pauseMillis() { return pauseMillis; }
 
-  int gcCount() {
-    return gcCount;
-  }
-
-  Duration worstPause() {
-    return worstPause;
-  }
-
-  /** From the order to its end, the time of the ordering process included. */
-  Duration worstGcTime() {
-    return worstGcTime;
-  }
+/** Includes the time that jcmd takes to start. */
+LongSummaryStatistics gcMillis() { return gcMillis; }
 
   /** How long nothing happens before the next one. */
   Duration nextQuietTime() {
@@ -72,8 +61,7 @@ final class PauseInjector {
     } finally {
       liberty.resume();
     }
-    pauseCount++;
-    worstPause = max(worstPause, elapsedSince(start));
+    pauseMillis.accept(TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - start));
   }
 
   private void forceGc() throws InterruptedException {
@@ -91,15 +79,10 @@ final class PauseInjector {
     } catch (IOException e) {
       throw new LauncherException("Cannot run " + jcmdPath + ": " + e.getMessage(), e);
     }
-    gcCount++;
-    worstGcTime = max(worstGcTime, elapsedSince(start));
+    gcMillis.accept(TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - start));
   }
 
-  private Duration elapsedSince(long start) {
-    return Duration.ofNanos(time.nanoTime() - start);
-  }
 
-  private static Duration max(Duration first, Duration other) {
-    return first.compareTo(other) >= 0 ? first : other;
-  }
+
+
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
+import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.ProcessUser;
@@ -22,8 +23,6 @@ import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.launcher.ShutdownHook;
-import org.failoverdashboard.launcher.StateDirectory;
 
 /**
  * Checks that CPU saturation, network jitter and process pauses cause no false failover, for {@code
@@ -60,22 +59,14 @@ public final class SoakBench {
   }
 
   private void runSoakTest() {
-    Path directory = StateDirectory.of(commandContext.repository(), "soak");
-    StateDirectory.lockAndClear(directory, "A soak");
+    Path directory = BenchSetup.directory(commandContext, "soak", "A soak");
     LabDashboard dashboard =
-        LabDashboard.starting(
-            LabDashboard.Options.onFreePorts(
-                commandContext.repository(), directory, commandContext.variables()),
-            commandContext.time());
-    ShutdownHook.register("end-soak", dashboard::close);
+        BenchSetup.dashboard(commandContext, commandContext.repository(), directory);
     CliConsole console = commandContext.console();
     console.step(
         "Starting Failover Dashboard and two clusters", () -> startLab(dashboard, directory));
     SoakResult result = runWithDisturbances(dashboard, directory);
-    Path file = commandContext.repository().resolve("target/bench/soak.json");
-    ResultFile.write(file, result);
-    console.print(result.formatTable());
-    console.print("Written to " + file);
+    ResultFile.report(commandContext, "soak", result, result.formatTable());
     if (result.failovers() > 0) {
       throw new LauncherException(
           "There were failovers though no server ever failed; seed " + settings.seed() + ".");
@@ -87,9 +78,7 @@ public final class SoakBench {
     for (LabCluster cluster : dashboard.lab().clusters()) {
       RegionLatency.apply(cluster, DemoTopology.INSTANCE_REGION);
     }
-    dashboard.awaitReady();
-    dashboard.importInventory(UnaryOperator.identity());
-    dashboard.awaitHealthy();
+    dashboard.startMonitoring(UnaryOperator.identity());
   }
 
   private SoakResult runWithDisturbances(LabDashboard dashboard, Path directory) {
@@ -99,7 +88,11 @@ public final class SoakBench {
             .map(c -> LabWriter.start(c, WRITE_INTERVAL, WRITER_TIMEOUT, commandContext.time()))
             .toList();
     addJitter(dashboard, random);
-    try (BusyCores busy = BusyCores.start(settings.busy(), directory)) {
+    List<ChildProcess> busyLoops = new ArrayList<>();
+    try {
+      for (int i = 0; i < settings.busy(); i++) {
+        busyLoops.add(startBusyLoop(directory, i));
+      }
       SoakMonitor monitor = new SoakMonitor(dashboard, commandContext);
       PauseInjector pauseInjector =
           new PauseInjector(
@@ -112,13 +105,14 @@ public final class SoakBench {
           .step(
               "%d busy loops, packets up to %d ms late, pauses up to %d ms; for %d min"
                   .formatted(
-                      busy.count(),
+                      settings.busy(),
                       settings.jitter().toMillis(),
                       settings.pause().toMillis(),
                       settings.length().toMinutes()),
               () -> monitor.monitorFor(settings.length(), pauseInjector));
       return SoakResult.of(settings.length(), settings.jitter(), monitor, pauseInjector, writers);
     } finally {
+      busyLoops.forEach(ChildProcess::killTree);
       writers.forEach(LabWriter::close);
     }
   }
@@ -132,38 +126,14 @@ public final class SoakBench {
     }
   }
 
-  /** Processes that take all the processor time they get. */
-  private static final class BusyCores implements AutoCloseable {
-    private static final List<String> BUSY_LOOP_COMMAND =
-        List.of("sh", "-c", "while :; do :; done");
-
-    private final List<ChildProcess> processes = new ArrayList<>();
-
-    private BusyCores() {}
-
-    static BusyCores start(int count, Path directory) {
-      BusyCores busy = new BusyCores();
-      try {
-        for (int i = 0; i < count; i++) {
-          Path log = directory.resolve("busy-" + i + ".log");
-          busy.processes.add(
-              ChildProcess.start(
-                  new ProcessUser.CurrentOsUser(), BUSY_LOOP_COMMAND, Map.of(), directory, log));
-        }
-        return busy;
-      } catch (IOException e) {
-        busy.close();
-        throw new LauncherException("Cannot start a busy process: " + e.getMessage(), e);
-      }
-    }
-
-    int count() {
-      return processes.size();
-    }
-
-    @Override
-    public void close() {
-      processes.forEach(ChildProcess::killTree);
+  /** Starts a process that uses all the CPU time it can get. */
+  private static ChildProcess startBusyLoop(Path directory, int number) {
+    List<String> command = List.of("sh", "-c", "while :; do :; done");
+    Path log = directory.resolve("busy-" + number + ".log");
+    try {
+      return ChildProcess.start(new ProcessUser.CurrentOsUser(), command, Map.of(), directory, log);
+    } catch (IOException e) {
+      throw new LauncherException("Cannot start a busy process: " + e.getMessage(), e);
     }
   }
 }

@@ -9,6 +9,8 @@ import java.util.Optional;
 import org.failoverdashboard.lab.writers.CommitGap;
 import org.failoverdashboard.lab.writers.LabWriter;
 
+
+
 /**
  * The result of a soak test.
  *
@@ -54,10 +56,7 @@ record SoakResult(
         jitter.toMillis(),
         monitor.failovers(),
         monitor.suspicions(),
-        pauseInjector.pauseCount(),
-        pauseInjector.worstPause().toMillis(),
-        pauseInjector.gcCount(),
-        pauseInjector.worstGcTime().toMillis(),
+        Math.toIntExact(pauseInjector.pauseMillis().getCount()), Math.max(0, pauseInjector.pauseMillis().getMax()), Math.toIntExact(pauseInjector.gcMillis().getCount()), Math.max(0, pauseInjector.gcMillis().getMax()),
         monitor.worstResponseTime().toMillis(),
         monitor.failedPolls(),
         worstGap,

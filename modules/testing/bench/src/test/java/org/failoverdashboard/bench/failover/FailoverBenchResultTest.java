@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +37,7 @@ final class FailoverBenchResultTest {
   void resultFileUsesSnakeCaseFields(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("bench/failover.json");
 
-    RESULT.write(file);
+    ResultFile.write(file, RESULT);
 
     assertThat(Files.readString(file))
         .contains("\"scenario\"", "\"rto_ms\"", "\"lost_rows\"", "\"phases_ms\"");
