@@ -30,20 +30,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Models the production SQL statements on the control database. Each checks the lease and is
  * atomic.
+ *
+ * @param tokensChecked false only to show what happens then; so is {@code termsCompared}
  */
-public final class ControlStatements {
-  private final Books books;
-  private final boolean tokensChecked;
-  private final boolean termsCompared;
-
-  /**
-   * @param tokensChecked false only to show what happens then; so is {@code termsCompared}
-   */
-  public ControlStatements(Books books, boolean tokensChecked, boolean termsCompared) {
-    this.books = books;
-    this.tokensChecked = tokensChecked;
-    this.termsCompared = termsCompared;
-  }
+public record ControlStatements(Books books, boolean tokensChecked, boolean termsCompared) {
 
   private boolean holdsLease(ControlTables tables, String holder, long token) {
     return !tokensChecked || tables.held(holder, token);
@@ -57,8 +47,7 @@ public final class ControlStatements {
       Decision decision,
       String holder,
       long token) {
-    ControlTables.ClusterRow row = tables.rowForUpdate(preFailoverTopology.cluster().id());
-    Cluster now = row.cluster();
+    Cluster now = tables.cluster(preFailoverTopology.cluster().id());
     boolean next =
         !termsCompared
             || now.term() == preFailoverTopology.cluster().term() && !running(tables, now.id());
@@ -69,7 +58,7 @@ public final class ControlStatements {
     if (!allowed || !holdsLease(tables, holder, token)) {
       return false;
     }
-    row.incrementTerm();
+    tables.change(now.withTerm(now.term() + 1, now.primary()));
     NodeId target = target(decision);
     tables
         .failovers()
@@ -98,17 +87,16 @@ public final class ControlStatements {
 
   public boolean adopt(
       ControlTables tables, Cluster cluster, NodeId primary, String holder, long token) {
-    ControlTables.ClusterRow row = tables.rowForUpdate(cluster.id());
+    Cluster now = tables.cluster(cluster.id());
     boolean allowed =
-        row.cluster().term() == cluster.term()
-            && Objects.equals(row.cluster().primary(), cluster.primary())
-            && !row.cluster().paused();
+        now.term() == cluster.term()
+            && Objects.equals(now.primary(), cluster.primary())
+            && !now.paused();
     if (running(tables, cluster.id()) || !allowed || !holdsLease(tables, holder, token)) {
       return false;
     }
-    row.incrementTerm();
-    row.setPrimary(primary);
-    books.published(row.cluster(), primary, "adopted by " + holder);
+    tables.change(now.withTerm(now.term() + 1, primary));
+    books.published(tables.cluster(now.id()), primary, "adopted by " + holder);
     return true;
   }
 
@@ -141,14 +129,14 @@ public final class ControlStatements {
 
   public boolean publish(
       ControlTables tables, FailoverClaim claim, Node primary, boolean lossless, String holder) {
-    ControlTables.ClusterRow row = tables.rowForUpdate(claim.electorate().cluster().id());
+    Cluster now = tables.cluster(claim.electorate().cluster().id());
     FailoverRow failover = findRunning(tables, claim, holder).orElse(null);
-    if (failover == null || row.cluster().term() != claim.term()) {
+    if (failover == null || now.term() != claim.term()) {
       return false;
     }
     failover.markPublished(lossless);
-    row.setPrimary(primary.id());
-    books.published(row.cluster(), primary.id(), "published by " + holder);
+    tables.change(now.withTerm(now.term(), primary.id()));
+    books.published(tables.cluster(now.id()), primary.id(), "published by " + holder);
     return true;
   }
 
@@ -228,18 +216,17 @@ public final class ControlStatements {
   /** Whether that primary was replaced while that standby was away, which nobody turned since. */
   public boolean missedReplacement(
       ControlTables tables, ClusterId cluster, NodeId replacedPrimary, NodeId standby) {
-    List<FailoverRow> clusterFailovers =
-        tables.failovers().stream()
-            .filter(row -> row.preFailoverTopology.cluster().id().equals(cluster))
-            .toList();
+
     long lastRepointTerm =
-        clusterFailovers.stream()
+        tables
+            .failoversOf(cluster)
             .filter(row ->
                 row.hasIntent(FailoverStep.REPOINT, standby)
                     || row.isCompleted() && row.preFailoverTopology.oldPrimary().equals(standby))
             .mapToLong(row -> row.term)
             .reduce(tables.repointTerm(standby), Math::max);
-    return clusterFailovers.stream()
+    return tables
+        .failoversOf(cluster)
         .filter(row ->
             row.isCompleted() && row.preFailoverTopology.oldPrimary().equals(replacedPrimary))
         .anyMatch(row -> row.term > lastRepointTerm);
@@ -256,51 +243,43 @@ public final class ControlStatements {
   }
 
   public Set<Integer> ambiguousTimelines(ControlTables tables, ClusterId cluster) {
-    return tables.failovers().stream()
-        .filter(row -> row.preFailoverTopology.cluster().id().equals(cluster))
+    return tables
+        .failoversOf(cluster)
         .filter(row -> !row.skippedCandidates().isEmpty())
         .map(row -> row.preFailoverTopology.timeline() + 1)
         .collect(Collectors.toSet());
   }
 
   public boolean undone(ControlTables tables, ClusterId cluster, long term) {
-    return tables.failovers().stream()
-        .filter(row -> row.preFailoverTopology.cluster().id().equals(cluster))
-        .anyMatch(row -> row.term == term && row.isAbandoned());
+    return tables.failoversOf(cluster).anyMatch(row -> row.term == term && row.isAbandoned());
   }
 
   public Set<Integer> timelinesLeftWhole(ControlTables tables, ClusterId cluster) {
-    return tables.failovers().stream()
-        .filter(row -> row.preFailoverTopology.cluster().id().equals(cluster))
-        .filter(FailoverRow::isCompleted)
-        .collect(
-            Collectors.groupingBy(
-                row -> row.preFailoverTopology.timeline(),
-                Collectors.reducing(true, FailoverRow::isLossless, Boolean::logicalAnd)))
-        .entrySet()
-        .stream()
-        .filter(Map.Entry::getValue)
-        .map(Map.Entry::getKey)
-        .collect(Collectors.toSet());
+    Map<Integer, Boolean> lossless = new HashMap<>();
+    for (FailoverRow row : tables.failoversOf(cluster).filter(FailoverRow::isCompleted).toList()) {
+      lossless.merge(row.preFailoverTopology.timeline(), row.isLossless(), Boolean::logicalAnd);
+    }
+    lossless.values().removeIf(isLossless -> !isLossless);
+    return lossless.keySet();
   }
 
   /** Whom each failover that has not ended is about to promote. */
   public Map<ClusterId, NodeId> promoting(ControlTables tables) {
     Map<ClusterId, NodeId> promotingByCluster = new LinkedHashMap<>();
-    tables.failovers().stream()
-        .filter(FailoverRow::isRunning)
-        .forEach(row ->
-            row.progress()
-                .promotingNode()
-                .ifPresent(
-                    node -> promotingByCluster.put(row.preFailoverTopology.cluster().id(), node)));
+    for (FailoverRow row : tables.failovers()) {
+      if (row.isRunning()) {
+        row.progress()
+            .promotingNode()
+            .ifPresent(node -> promotingByCluster.put(row.clusterId(), node));
+      }
+    }
     return promotingByCluster;
   }
 
   public Set<ClusterId> failingOver(ControlTables tables) {
     return tables.failovers().stream()
         .filter(FailoverRow::isRunning)
-        .map(row -> row.preFailoverTopology.cluster().id())
+        .map(row -> row.clusterId())
         .collect(Collectors.toSet());
   }
 
@@ -332,8 +311,7 @@ public final class ControlStatements {
     Map<ClusterId, Long> last = new LinkedHashMap<>();
     tables.failovers().stream()
         .filter(row -> row.isCompleted() && row.target == null)
-        .forEach(
-            row -> last.merge(row.preFailoverTopology.cluster().id(), row.endedAt(), Math::max));
+        .forEach(row -> last.merge(row.clusterId(), row.endedAt(), Math::max));
     Map<ClusterId, Duration> elapsedByCluster = new LinkedHashMap<>();
     last.forEach((cluster, atNanos) ->
         elapsedByCluster.put(cluster, Duration.ofNanos(Math.max(0, tables.now() - atNanos))));
@@ -347,11 +325,7 @@ public final class ControlStatements {
 
   /** How many failovers of that cluster have begun and not ended. */
   public int runningOf(ControlTables tables, ClusterId cluster) {
-    return (int)
-        tables.failovers().stream()
-            .filter(
-                row -> row.isRunning() && row.preFailoverTopology.cluster().id().equals(cluster))
-            .count();
+    return (int) tables.failoversOf(cluster).filter(FailoverRow::isRunning).count();
   }
 
   /** Whether a failover that replaces that primary has begun and not ended. */
@@ -373,7 +347,7 @@ public final class ControlStatements {
     List<RejoinCandidate> left =
         tables.failovers().stream()
             .filter(FailoverRow::isCompleted)
-            .filter(row -> !running(tables, row.preFailoverTopology.cluster().id()))
+            .filter(row -> !running(tables, row.clusterId()))
             .flatMap(row -> rejoinCandidates(tables, row, last))
             .filter(rejoinCandidate -> !hasRejoined(tables, rejoinCandidate))
             .toList();
@@ -406,7 +380,7 @@ public final class ControlStatements {
 
   private static RejoinCandidate rejoinCandidate(
       ControlTables tables, FailoverRow row, NodeId node, boolean skipped, boolean awaited) {
-    ClusterId cluster = row.preFailoverTopology.cluster().id();
+    ClusterId cluster = row.clusterId();
     Cluster now = tables.cluster(cluster);
     NodeId primary = Objects.requireNonNull(now.primary());
     return new RejoinCandidate(
@@ -436,9 +410,7 @@ public final class ControlStatements {
   /** For the books: whether that step of the cluster's latest term was recorded as intended. */
   public boolean intended(ControlTables tables, ClusterId cluster, FailoverStep step, NodeId node) {
     return tables.hasIntent(cluster, step, node)
-        || tables.failovers().stream()
-            .filter(row -> row.preFailoverTopology.cluster().id().equals(cluster))
-            .anyMatch(row -> row.hasIntent(step, node));
+        || tables.failoversOf(cluster).anyMatch(row -> row.hasIntent(step, node));
   }
 
   private Optional<FailoverRow> findRunning(

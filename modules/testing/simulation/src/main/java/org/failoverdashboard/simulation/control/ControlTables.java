@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
@@ -19,7 +20,6 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.jspecify.annotations.Nullable;
 
 /** The contents of the simulated control database. */
 public final class ControlTables {
@@ -44,7 +44,7 @@ public final class ControlTables {
   private final LongSupplier clock;
   private long changeCount;
   private final LeaseRow lease = new LeaseRow();
-  private final Map<ClusterId, ClusterRow> clusters = new LinkedHashMap<>();
+  private final Map<ClusterId, Cluster> clusters = new LinkedHashMap<>();
   private final Map<ClusterId, Map<String, Cast>> votes = new LinkedHashMap<>();
   private final List<FailoverRow> failovers = new ArrayList<>();
   private final Map<ClusterId, RecordedIncident> incidents = new LinkedHashMap<>();
@@ -71,25 +71,25 @@ public final class ControlTables {
   }
 
   public void add(Cluster cluster) {
-    clusters.put(cluster.id(), new ClusterRow(cluster));
+    clusters.put(cluster.id(), cluster);
   }
 
   public List<Cluster> clusters() {
-    return clusters.values().stream().map(ClusterRow::cluster).toList();
+    return List.copyOf(clusters.values());
   }
 
   public Cluster cluster(ClusterId id) {
-    return Objects.requireNonNull(clusters.get(id)).cluster();
+    return Objects.requireNonNull(clusters.get(id));
   }
 
-  /** Grows whenever a cluster's row may have been changed. */
+  /** Increases whenever a cluster's row changes. */
   public long changes() {
     return changeCount;
   }
 
-  /** An operator changes something. */
   public void change(Cluster updatedCluster) {
-    rowForUpdate(updatedCluster.id()).update(updatedCluster);
+    changeCount++;
+    Objects.requireNonNull(clusters.replace(updatedCluster.id(), updatedCluster));
   }
 
   /** An operator requests something. */
@@ -110,14 +110,12 @@ public final class ControlTables {
     return operations.removeIf(entry -> entry.ordered().id().equals(operation.id()));
   }
 
-  /** To change it. */
-  ClusterRow rowForUpdate(ClusterId id) {
-    changeCount++;
-    return Objects.requireNonNull(clusters.get(id));
-  }
-
   List<FailoverRow> failovers() {
     return failovers;
+  }
+
+  Stream<FailoverRow> failoversOf(ClusterId cluster) {
+    return failovers.stream().filter(row -> row.clusterId().equals(cluster));
   }
 
   public void forgetRunning() {
@@ -233,31 +231,6 @@ public final class ControlTables {
 
     boolean isHeldBy(String requester, long expectedToken, long now) {
       return holder.equals(requester) && token == expectedToken && expiresAt > now;
-    }
-  }
-
-  /** A cluster as the control database has it. */
-  static final class ClusterRow {
-    private Cluster cluster;
-
-    ClusterRow(Cluster cluster) {
-      this.cluster = cluster;
-    }
-
-    Cluster cluster() {
-      return cluster;
-    }
-
-    void update(Cluster updatedCluster) {
-      cluster = updatedCluster;
-    }
-
-    void incrementTerm() {
-      cluster = cluster.withTerm(cluster.term() + 1, cluster.primary());
-    }
-
-    void setPrimary(@Nullable NodeId primary) {
-      cluster = cluster.withTerm(cluster.term(), primary);
     }
   }
 }

@@ -9,6 +9,7 @@ import java.util.UUID;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.plan.FailoverProgress;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,10 @@ final class FailoverRow {
     this.preFailoverTopology = preFailoverTopology;
     this.term = term;
     this.target = target;
+  }
+
+  ClusterId clusterId() {
+    return preFailoverTopology.cluster().id();
   }
 
   boolean isRunning() {

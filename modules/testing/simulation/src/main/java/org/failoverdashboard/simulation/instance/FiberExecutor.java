@@ -12,12 +12,7 @@ import org.failoverdashboard.simulation.kernel.Fiber;
 import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 
 /** Runs operations on several nodes in parallel, with one fiber each. */
-final class FiberExecutor implements ParallelExecutor {
-  private final SimulatedProcess process;
-
-  FiberExecutor(SimulatedProcess process) {
-    this.process = process;
-  }
+record FiberExecutor(SimulatedProcess process) implements ParallelExecutor {
 
   @Override
   public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {

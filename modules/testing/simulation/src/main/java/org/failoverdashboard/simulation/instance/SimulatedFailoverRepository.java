@@ -62,20 +62,18 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   SimulatedFailoverRepository(
       SimulatedProcess process,
       String leaseHolder,
-      SimulatedControlDatabase control,
-      ControlStatements sql,
+      InstanceEnvironment environment,
       Published published,
       BiConsumer<ClusterId, SynchronousQuorum> onQuorumRecorded,
-      Supplier<Collection<Cluster>> cachedClusters,
-      DisabledSafeguard disabledSafeguard) {
+      Supplier<Collection<Cluster>> cachedClusters) {
     this.process = process;
     this.leaseHolder = leaseHolder;
-    this.control = control;
-    this.sql = sql;
+    this.control = environment.control();
+    this.sql = environment.statements();
     this.published = published;
     this.onQuorumRecorded = onQuorumRecorded;
     this.cachedClusters = cachedClusters;
-    this.disabledSafeguard = disabledSafeguard;
+    this.disabledSafeguard = environment.sabotage();
   }
 
   @Override

@@ -91,12 +91,10 @@ public final class SimulatedInstance {
         new SimulatedFailoverRepository(
             process,
             leaseHolder,
-            environment.control(),
-            environment.statements(),
+            environment,
             memory::onPublished,
             memory::onQuorumRecorded,
-            memory::clusters,
-            environment.sabotage());
+            memory::clusters);
     this.emitter = new EventEmitter(environment.events(), this::newId, process.time());
     FailoverCircuitBreaker breaker =
         new FailoverCircuitBreaker(
@@ -301,11 +299,10 @@ public final class SimulatedInstance {
       return true;
     } catch (SimulatedDatabaseException failure) {
       database.reportUnavailable(failure.reason());
-      return false;
     } catch (FailoverLogException failure) {
       database.reportUnavailable(failure.reason());
-      return false;
     }
+    return false;
   }
 
   @FunctionalInterface

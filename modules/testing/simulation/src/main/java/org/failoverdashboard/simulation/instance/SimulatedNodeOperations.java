@@ -19,11 +19,22 @@ import org.failoverdashboard.simulation.postgres.ServerSession;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;
 
+
+
 /**
  * Implements node operations on simulated servers, mirroring the production SQL statement by
  * statement.
+ *
+ * @param effects is notified when a server applies an operation
  */
-final class SimulatedNodeOperations implements NodeOperations {
+record SimulatedNodeOperations(
+    SimulatedProcess process,
+    Connections connections,
+    Predicate<Node> isNodeDown,
+    ToIntFunction<Node> observedTimeline,
+    InstanceEnvironment.Effects effects,
+    DisabledSafeguard disabledSafeguard)
+    implements NodeOperations {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(3);
   private static final Duration RELOAD_INTERVAL = Duration.ofMillis(20);
@@ -31,34 +42,9 @@ final class SimulatedNodeOperations implements NodeOperations {
   /** A server's name is all that a connection string holds here. */
   private static final String HOST_PREFIX = "host=";
 
-  private final SimulatedProcess process;
-  private final Connections connections;
-  private final Predicate<Node> isNodeDown;
-  private final ToIntFunction<Node> observedTimeline;
-  private final InstanceEnvironment.Effects effects;
-  private final DisabledSafeguard disabledSafeguard;
-
-  /**
-   * @param effects is told of every effect in the moment in which a server takes it
-   */
-  SimulatedNodeOperations(
-      SimulatedProcess process,
-      Connections connections,
-      Predicate<Node> isNodeDown,
-      ToIntFunction<Node> observedTimeline,
-      InstanceEnvironment.Effects effects,
-      DisabledSafeguard disabledSafeguard) {
-    this.process = process;
-    this.connections = connections;
-    this.isNodeDown = isNodeDown;
-    this.observedTimeline = observedTimeline;
-    this.effects = effects;
-    this.disabledSafeguard = disabledSafeguard;
-  }
-
   @Override
   public Upstream upstream(Node standby) throws NodeOperationException {
-    return query(standby, QUERY_TIMEOUT, SimulatedNodeOperations::upstream);
+    return query(standby, SimulatedNodeOperations::upstream);
   }
 
   private static Upstream upstream(SimulatedServer server) {
@@ -70,18 +56,13 @@ final class SimulatedNodeOperations implements NodeOperations {
   public StandbyPosition detach(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
     if (disabledSafeguard == DisabledSafeguard.CUT_SKIPPED) {
-      Cut stateBeforeDetach =
-          query(standby, QUERY_TIMEOUT, SimulatedNodeOperations::readDetachState);
-      return new StandbyPosition(
-          standby,
-          stateBeforeDetach.position(),
-          stateBeforeDetach.timeline(),
-          stateBeforeDetach.paused());
+      Cut cut = query(standby, SimulatedNodeOperations::readDetachState);
+      return new StandbyPosition(standby, cut.position(), cut.timeline(), cut.paused());
     }
-    query(standby, QUERY_TIMEOUT, server -> setUpstream(FailoverStep.CUT, server, ""));
+    query(standby, server -> setUpstream(FailoverStep.CUT, server, ""));
     long startNanos = process.time().nanoTime();
     while (process.time().nanoTime() - startNanos < timeout.toNanos()) {
-      Cut cut = query(standby, QUERY_TIMEOUT, SimulatedNodeOperations::readDetachState);
+      Cut cut = query(standby, SimulatedNodeOperations::readDetachState);
       if (!cut.inRecovery()) {
         throw new NodeOperationException(false, standby.name() + " is not a standby any more");
       }
@@ -118,14 +99,14 @@ final class SimulatedNodeOperations implements NodeOperations {
   @Override
   public Promoted promote(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    boolean allowed = query(standby, QUERY_TIMEOUT, this::promoteUnlessFollowing);
+    boolean allowed = query(standby, this::promoteUnlessFollowing);
     if (!allowed) {
       throw new NodeOperationException(
           false, standby.name() + " has an upstream again: not promoted");
     }
     long startNanos = process.time().nanoTime();
     while (process.time().nanoTime() - startNanos < timeout.toNanos()) {
-      Promoted promoted = query(standby, QUERY_TIMEOUT, SimulatedNodeOperations::completePromotion);
+      Promoted promoted = query(standby, SimulatedNodeOperations::completePromotion);
       if (promoted.timeline() > 0) {
         return promoted;
       }
@@ -157,11 +138,7 @@ final class SimulatedNodeOperations implements NodeOperations {
   @Override
   public WriteDurability verifyWrite(Node primary, boolean standbys, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    return translateErrors(
-        primary,
-        () ->
-            connections.withSession(
-                primary, timeout, session -> prove(session, standbys, timeout)));
+    return withSession(primary, timeout, session -> prove(session, standbys, timeout));
   }
 
   private WriteDurability prove(ServerSession session, boolean standbys, Duration timeout)
@@ -181,16 +158,13 @@ final class SimulatedNodeOperations implements NodeOperations {
     if (upstream.isEmpty()) {
       throw new NodeOperationException(false, standby.name() + " had no primary_conninfo to go by");
     }
-    query(
-        standby,
-        QUERY_TIMEOUT,
-        server -> setUpstream(FailoverStep.REPOINT, server, primary.name()));
+    query(standby, server -> setUpstream(FailoverStep.REPOINT, server, primary.name()));
     long startNanos = process.time().nanoTime();
     while (process.time().nanoTime() - startNanos < timeout.toNanos()) {
-      if (query(standby, QUERY_TIMEOUT, server -> isStreaming(server, after))) {
+      if (query(standby, server -> isStreaming(server, after))) {
         return;
       }
-      if (!query(standby, QUERY_TIMEOUT, SimulatedServer::standby)) {
+      if (!query(standby, SimulatedServer::standby)) {
         throw new NodeOperationException(false, standby.name() + " is not a standby any more");
       }
       process.time().sleep(RELOAD_INTERVAL);
@@ -208,7 +182,7 @@ final class SimulatedNodeOperations implements NodeOperations {
 
   @Override
   public int fence(Node node) throws NodeOperationException {
-    return queryUninterruptibly(
+    return query(
         node,
         server -> {
           effects.fenced(server);
@@ -216,19 +190,19 @@ final class SimulatedNodeOperations implements NodeOperations {
             return 0;
           }
           server.settings().fence(disabledSafeguard != DisabledSafeguard.FENCE_FOR_THE_OBEDIENT);
-          return server.endClients();
+          return server.commits().discardAll();
         });
   }
 
   @Override
   public boolean fenceInRecovery(Node standby) throws NodeOperationException {
     fence(standby);
-    return queryUninterruptibly(standby, SimulatedServer::standby);
+    return query(standby, SimulatedServer::standby);
   }
 
   @Override
   public void unfence(Node node) throws NodeOperationException {
-    queryUninterruptibly(
+    query(
         node,
         server -> {
           effects.taken(FailoverStep.LIFT, server);
@@ -239,13 +213,13 @@ final class SimulatedNodeOperations implements NodeOperations {
 
   @Override
   public Lsn quiesce(Node primary, long term, Duration timeout) throws NodeOperationException {
-    return queryUninterruptibly(
+    return query(
         primary,
         server -> {
           effects.taken(FailoverStep.QUIESCE, server);
           if (disabledSafeguard != DisabledSafeguard.QUIESCE_SKIPPED) {
             server.settings().quiesce(term);
-            server.endClients();
+            server.commits().discardAll();
           }
           return server.writeOnItsOwn("quiesced");
         });
@@ -261,18 +235,18 @@ final class SimulatedNodeOperations implements NodeOperations {
   public Lsn catchUp(Node standby, Lsn position, Duration timeout)
       throws NodeOperationException, InterruptedException {
     long startNanos = process.time().nanoTime();
-    Lsn standbyPosition = query(standby, QUERY_TIMEOUT, SimulatedServer::position);
+    Lsn standbyPosition = query(standby, SimulatedServer::position);
     while (standbyPosition.compareTo(position) < 0
         && process.time().nanoTime() - startNanos < timeout.toNanos()) {
       process.time().sleep(POLL_INTERVAL);
-      standbyPosition = query(standby, QUERY_TIMEOUT, SimulatedServer::position);
+      standbyPosition = query(standby, SimulatedServer::position);
     }
     return standbyPosition;
   }
 
   @Override
   public void release(Node primary, long term) throws NodeOperationException {
-    queryUninterruptibly(
+    query(
         primary,
         server -> {
           effects.taken(FailoverStep.RELEASE, server);
@@ -291,7 +265,7 @@ final class SimulatedNodeOperations implements NodeOperations {
 
   @Override
   public void reattach(Node standby, String upstream) throws NodeOperationException {
-    queryUninterruptibly(
+    query(
         standby,
         server -> setUpstream(FailoverStep.RESTORE, server, upstream.replace(HOST_PREFIX, "")));
   }
@@ -301,7 +275,7 @@ final class SimulatedNodeOperations implements NodeOperations {
       Node node, ServerState observed, String names, Authorization authorization)
       throws NodeOperationException {
     int session =
-        queryUninterruptibly(
+        query(
             node,
             server -> {
               String now = server.settings().synchronous().setting();
@@ -313,8 +287,7 @@ final class SimulatedNodeOperations implements NodeOperations {
             });
     authorization.require();
     Lsn position =
-        queryUninterruptibly(
-            node, server -> server.setSynchronous(session, SynchronousNames.managed(names)));
+        query(node, server -> server.setSynchronous(session, SynchronousNames.managed(names)));
     return observed.inRecovery() || names.isEmpty() ? Optional.empty() : Optional.of(position);
   }
 
@@ -330,46 +303,21 @@ final class SimulatedNodeOperations implements NodeOperations {
     return true;
   }
 
-  /** What is asked of a server. */
-  @FunctionalInterface
-  private interface Question<T> {
-    T of(SimulatedServer server) throws NodeException;
-  }
-
-  @FunctionalInterface
-  private interface Doing<T> {
-    T now() throws NodeException, InterruptedException;
-  }
-
-  private <T> T query(Node node, Duration timeout, Question<T> question)
-      throws NodeOperationException {
-    return queryUninterruptibly(node, question, timeout);
-  }
-
-  private <T> T queryUninterruptibly(Node node, Question<T> question)
-      throws NodeOperationException {
-    return queryUninterruptibly(node, question, QUERY_TIMEOUT);
-  }
-
   /** A driver that is interrupted in a read gives its connection up. */
-  private <T> T queryUninterruptibly(Node node, Question<T> question, Duration timeout)
+  private <T> T query(Node node, ServerSession.Statement<T> statement)
       throws NodeOperationException {
     try {
-      return translateErrors(
-          node,
-          () ->
-              connections.withSession(
-                  node, timeout, session -> session.call(timeout, question::of)));
+      return withSession(node, QUERY_TIMEOUT, session -> session.call(QUERY_TIMEOUT, statement));
     } catch (InterruptedException interrupted) {
       process.interruptAgain();
       throw new NodeOperationException(false, node.name() + ": interrupted");
     }
   }
 
-  private <T> T translateErrors(Node node, Doing<T> action)
+  private <T> T withSession(Node node, Duration timeout, Connections.Work<T> work)
       throws NodeOperationException, InterruptedException {
     try {
-      return action.now();
+      return connections.withSession(node, timeout, work);
     } catch (NodeException failure) {
       throw new NodeOperationException(
           isNodeDown.test(node), node.name() + ": " + failure.detail());

@@ -11,6 +11,8 @@ import org.failoverdashboard.simulation.postgres.ServerSession;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.jspecify.annotations.Nullable;
 
+
+
 /** Runs write probes on a simulated primary over a persistent connection. */
 final class SimulatedWriteProbe implements WriteProbe.Connection {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
@@ -86,14 +88,14 @@ final class SimulatedWriteProbe implements WriteProbe.Connection {
       return connections.withSession(
           primary,
           QUERY_TIMEOUT,
-          querySession -> querySession.call(QUERY_TIMEOUT, server -> server.waitsFor(label)));
+          querySession -> querySession.call(QUERY_TIMEOUT, server -> server.commits().waitEvent(label)));
     }
 
     @Override
     public void cancel() throws NodeException, InterruptedException {
       cancelled = true;
       ServerSession other = connections.open(primary);
-      other.call(QUERY_TIMEOUT, server -> server.cancelWait(label));
+      other.call(QUERY_TIMEOUT, server -> server.commits().cancel(label));
       other.close();
     }
 

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import org.failoverdashboard.simulation.kernel.Scheduler;
 
+
+
 /**
  * Simulates the directed links between hosts. As with TCP, data sent during a partition is
  * delivered afterwards, unless the sender has lost power.
@@ -16,13 +18,12 @@ import org.failoverdashboard.simulation.kernel.Scheduler;
 public final class HostNetwork {
   private record Link(String from, String to) {}
 
-  private record Held(Runnable delivery) {}
 
   private final Scheduler scheduler;
   private final Map<Link, Duration> delays = new HashMap<>();
   private final Set<Link> cutLinks = new HashSet<>();
   private final Map<Link, Long> healedAt = new HashMap<>();
-  private final Map<Link, List<Held>> held = new HashMap<>();
+  private final Map<Link, List<Runnable>> held = new HashMap<>();
   private final Set<String> rejectingHosts = new HashSet<>();
   private Duration defaultDelay = Duration.ofMillis(1);
   private Duration jitter = Duration.ZERO;
@@ -62,9 +63,9 @@ public final class HostNetwork {
     Link link = new Link(from, to);
     cutLinks.remove(link);
     healedAt.put(link, scheduler.now());
-    List<Held> heldMessages = held.remove(link);
+    List<Runnable> heldMessages = held.remove(link);
     if (heldMessages != null) {
-      heldMessages.forEach(message -> send(from, to, message.delivery()));
+      heldMessages.forEach(message -> send(from, to, message));
     }
   }
 
@@ -111,14 +112,14 @@ public final class HostNetwork {
     }
     Link link = new Link(from, to);
     if (cutLinks.contains(link)) {
-      held.computeIfAbsent(link, key -> new ArrayList<>()).add(new Held(delivery));
+      held.computeIfAbsent(link, key -> new ArrayList<>()).add(delivery);
       return;
     }
     scheduler.afterNanos(
         transitNanos(link),
         () -> {
           if (cutLinks.contains(link)) {
-            held.computeIfAbsent(link, key -> new ArrayList<>()).add(new Held(delivery));
+            held.computeIfAbsent(link, key -> new ArrayList<>()).add(delivery);
           } else {
             delivery.run();
           }

@@ -6,8 +6,10 @@ import java.util.function.Consumer;
 import org.failoverdashboard.monitoring.domain.WriteProbe;
 import org.failoverdashboard.monitoring.domain.WriteStallDetector;
 
+
+
 /** Commits that wait: for the disk first, then for the synchronous standbys. */
-final class PendingCommits {
+public final class PendingCommits {
   private record Waiting(WalRecord row, int index, Consumer<Boolean> answer) {}
 
   private record Unwritten(String what, Consumer<Boolean> answer) {}
@@ -23,10 +25,11 @@ final class PendingCommits {
   }
 
   /**
+   * @param forceWrite it sets its transactions to read-write, whatever the default is
    * @param callback true when it is acknowledged; false when the client is told that it failed,
    *     which says nothing of whether it is in the log
    */
-  void commit(String label, boolean forceWrite, Consumer<Boolean> callback) {
+  public void commit(String label, boolean forceWrite, Consumer<Boolean> callback) {
     if (!server.takesWrites() && !(forceWrite && server.works() && !server.standby())) {
       callback.accept(false);
       return;
@@ -70,14 +73,14 @@ final class PendingCommits {
    * Gives up the wait of the oldest commit, as {@code pg_cancel_backend} does: PostgreSQL then
    * acknowledges it with a warning, which the writers of this world take for a failure.
    */
-  void cancelOldest() {
+  public void cancelOldest() {
     if (!waiting.isEmpty()) {
       waiting.removeFirst().answer().accept(false);
     }
   }
 
   /** Cancels the wait of that commit, if it is the standbys that it waits for. */
-  boolean cancel(String label) {
+  public boolean cancel(String label) {
     List<Waiting> cancelledCommits =
         waiting.stream().filter(commit -> commit.row().hasLabel(label)).toList();
     waiting.removeAll(cancelledCommits);
@@ -85,7 +88,8 @@ final class PendingCommits {
     return !cancelledCommits.isEmpty();
   }
 
-  String waitEvent(String label) {
+  /** The wait event of the session that commits that, as {@code pg_stat_activity} has it. */
+public String waitEvent(String label) {
     if (unwritten.stream().anyMatch(commit -> commit.what().equals(label))) {
       return "IO/WALSync";
     }
@@ -95,7 +99,7 @@ final class PendingCommits {
   }
 
   /** Ends all that wait without a word. Returns how many there were. */
-  int discardAll() {
+  public int discardAll() {
     int discardedCount = waiting.size() + unwritten.size();
     waiting.clear();
     unwritten.clear();

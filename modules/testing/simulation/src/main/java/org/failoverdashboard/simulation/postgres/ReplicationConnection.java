@@ -1,5 +1,8 @@
 package org.failoverdashboard.simulation.postgres;
 
+import java.util.function.Consumer;
+
+
 /** A simulated replication connection, valid until either server restarts. */
 final class ReplicationConnection {
   private final SimulatedServer from;
@@ -43,7 +46,11 @@ final class ReplicationConnection {
     return to;
   }
 
-  int receiverGeneration() {
+  void sendToSender(Consumer<WalSenders> message) { to.sendTo(from, senderGeneration, () -> message.accept(from.senders())); }
+
+void sendToReceiver(Consumer<SimulatedWalReceiver> message) { from.sendTo(to, receiverGeneration, () -> message.accept(to.receiver())); }
+
+int receiverGeneration() {
     return receiverGeneration;
   }
 

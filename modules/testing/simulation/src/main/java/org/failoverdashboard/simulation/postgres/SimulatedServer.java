@@ -13,6 +13,10 @@ import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 import org.jspecify.annotations.Nullable;
 
+
+
+
+
 /** A simulated PostgreSQL server with persistent and volatile state. */
 public final class SimulatedServer {
   /** Whether anything runs there. */
@@ -106,7 +110,7 @@ public final class SimulatedServer {
     return senders;
   }
 
-  PendingCommits commits() {
+  public PendingCommits commits() {
     return commits;
   }
 
@@ -132,11 +136,7 @@ public final class SimulatedServer {
   }
 
   /** Tells its lives apart: whoever is connected to an earlier one is connected no more. */
-  public int currentLife() {
-    return generation;
-  }
-
-  int generation() {
+  public int generation() {
     return generation;
   }
 
@@ -208,7 +208,12 @@ public final class SimulatedServer {
     runOrDefer(task);
   }
 
-  private void runOrDefer(Runnable task) {
+  /** Sends a replication message, which is dropped if the peer has restarted since. */
+void sendTo(SimulatedServer peer, int peerGeneration, Runnable message) {
+network.send(name, peer.name, () -> peer.arrive(peerGeneration, message, () -> {}));
+}
+
+private void runOrDefer(Runnable task) {
     if (hung) {
       deferredTasks.add(task);
     } else {
@@ -249,7 +254,7 @@ public final class SimulatedServer {
     stop(Life.STOPPED);
     List.copyOf(sessions).forEach(session -> session.onBackendExit(exitKind));
     senders.closeOnProcessExit();
-    receiver.closeOnProcessExit();
+    receiver.stop();
     sessions.clear();
     clearConnections();
   }
@@ -387,15 +392,7 @@ public final class SimulatedServer {
     senders.send();
   }
 
-  /**
-   * A client asks for a commit.
-   *
-   * @param forceWrite it sets its transactions to read-write, whatever the default is
-   * @param callback true when it is acknowledged; false when the client is told that it failed
-   */
-  public void commit(String label, boolean forceWrite, Consumer<Boolean> callback) {
-    commits.commit(label, forceWrite, callback);
-  }
+
 
   /**
    * A commit that waits for this server's own disk only.
@@ -427,19 +424,11 @@ public final class SimulatedServer {
     return position();
   }
 
-  /** The wait event of the session that commits that, as {@code pg_stat_activity} has it. */
-  public String waitsFor(String label) {
-    return commits.waitEvent(label);
-  }
 
-  /** {@code pg_cancel_backend} of the session that commits that. */
-  public boolean cancelWait(String label) {
-    return commits.cancel(label);
-  }
 
-  public void cancelOldestWait() {
-    commits.cancelOldest();
-  }
+
+
+
 
   @Override
   public String toString() {
@@ -457,10 +446,7 @@ public final class SimulatedServer {
             receiver);
   }
 
-  /** Every session of a client is ended; what waited is never acknowledged. */
-  public int endClients() {
-    return commits.discardAll();
-  }
+
 
   /**
    * On its host an operator restores it to an older state, and has it take writes: it opens a later

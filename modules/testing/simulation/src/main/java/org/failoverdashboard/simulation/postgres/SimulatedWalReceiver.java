@@ -9,6 +9,8 @@ import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 import org.jspecify.annotations.Nullable;
 
+
+
 /** The WAL receiver of a standby. */
 public final class SimulatedWalReceiver {
   /** PostgreSQL's own default of {@code wal_retrieve_retry_interval}. */
@@ -99,10 +101,7 @@ public final class SimulatedWalReceiver {
 
   /** Nothing listens there, or it holds another history. */
   void onRefused(SimulatedServer primary, int generation, int attemptId) {
-    network.send(
-        primary.name(),
-        server.name(),
-        () -> server.arrive(generation, () -> onAttemptFailed(attemptId), () -> {}));
+    primary.sendTo(server, generation, () -> onAttemptFailed(attemptId));
   }
 
   private void onAttemptFailed(int attemptId) {
@@ -144,13 +143,7 @@ public final class SimulatedWalReceiver {
 
   private void acknowledge(ReplicationConnection to) {
     int flushedRows = server.wal().size();
-    SimulatedServer primary = to.sender();
-    network.send(
-        server.name(),
-        primary.name(),
-        () ->
-            primary.arrive(
-                to.senderGeneration(), () -> primary.senders().onReply(to, flushedRows), () -> {}));
+    to.sendToSender(senders -> senders.onReply(to, flushedRows));
   }
 
   void onConnectionLost(ReplicationConnection lostConnection) {
@@ -172,20 +165,10 @@ public final class SimulatedWalReceiver {
   }
 
   private void sendDisconnect(ReplicationConnection closedConnection) {
-    SimulatedServer primary = closedConnection.sender();
-    network.send(
-        server.name(),
-        primary.name(),
-        () ->
-            primary.arrive(
-                closedConnection.senderGeneration(),
-                () -> primary.senders().removeConnection(closedConnection),
-                () -> {}));
+    closedConnection.sendToSender(senders -> senders.removeConnection(closedConnection));
   }
 
-  void closeOnProcessExit() {
-    stop();
-  }
+
 
   void clearConnection() {
     connection = null;
@@ -208,13 +191,7 @@ public final class SimulatedWalReceiver {
       connectSoon();
     } else if (silenceNanos >= timeout.toNanos() / 2 && !keepaliveRequested) {
       keepaliveRequested = true;
-      SimulatedServer primary = now.sender();
-      network.send(
-          server.name(),
-          primary.name(),
-          () ->
-              primary.arrive(
-                  now.senderGeneration(), () -> primary.senders().sendKeepalive(now), () -> {}));
+      now.sendToSender(senders -> senders.sendKeepalive(now));
     }
   }
 

@@ -10,6 +10,8 @@ import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
 import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 
+
+
 /** The WAL senders of a simulated server. A reconnecting standby can briefly have two. */
 public final class WalSenders {
   /** PostgreSQL's own default (manual, 19.6.1 wal_sender_timeout). */
@@ -36,14 +38,7 @@ public final class WalSenders {
     ReplicationConnection connection =
         new ReplicationConnection(server, standby, standbyGeneration, standbyRows, scheduler.now());
     connections.add(connection);
-    network.send(
-        server.name(),
-        standby.name(),
-        () ->
-            standby.arrive(
-                standbyGeneration,
-                () -> standby.receiver().onConnected(connection, attempt),
-                () -> {}));
+connection.sendToReceiver(receiver -> receiver.onConnected(connection, attempt));
     server.commits().releaseReplicated();
   }
 
@@ -62,15 +57,7 @@ public final class WalSenders {
   /** Also what the receiver has already, when it asks for a sign of life. */
   void sendKeepalive(ReplicationConnection connection) {
     if (connections.contains(connection)) {
-      SimulatedServer standby = connection.receiver();
-      network.send(
-          server.name(),
-          standby.name(),
-          () ->
-              standby.arrive(
-                  connection.receiverGeneration(),
-                  () -> standby.receiver().onMessage(connection),
-                  () -> {}));
+      connection.sendToReceiver(receiver -> receiver.onMessage(connection));
     }
   }
 
@@ -116,15 +103,7 @@ public final class WalSenders {
   /** The kernel closes the connections of a killed server. */
   void closeOnProcessExit() {
     for (ReplicationConnection connection : connections) {
-      SimulatedServer standby = connection.receiver();
-      network.send(
-          server.name(),
-          standby.name(),
-          () ->
-              standby.arrive(
-                  connection.receiverGeneration(),
-                  () -> standby.receiver().onConnectionLost(connection),
-                  () -> {}));
+connection.sendToReceiver(receiver -> receiver.onConnectionLost(connection));
     }
   }
 

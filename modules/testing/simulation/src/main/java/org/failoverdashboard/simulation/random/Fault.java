@@ -3,36 +3,27 @@ package org.failoverdashboard.simulation.random;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.simulation.control.SimulatedControlDatabase;
 import org.failoverdashboard.simulation.control.SimulatedControlDatabase.Phase;
+import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.failoverdashboard.simulation.world.ClusterSpec;
 import org.failoverdashboard.simulation.world.FinalState;
 import org.failoverdashboard.simulation.world.InstanceHost;
 import org.failoverdashboard.simulation.world.SimulationRun;
 
+
+
 /** The temporary faults that a simulation run can inject. */
 enum Fault {
-  KILL((simulationRun, about) -> {
-    simulationRun.fault(about.node(), "killed:", () -> simulationRun.server(about.node()).kill());
-    return () -> simulationRun.server(about.node()).start(about.recovery());
-  }),
-
-  RESTART((simulationRun, about) -> {
-    simulationRun.fault(
-        about.node(), "shut down:", () -> simulationRun.server(about.node()).shutDown());
-    return () -> simulationRun.server(about.node()).start(about.recovery());
-  }),
+  KILL(stopServer("killed:", SimulatedServer::kill)),
+  RESTART(stopServer("shut down:", SimulatedServer::shutDown)),
   FIREWALL_REJECT((simulationRun, about) -> simulationRun.reject(about.node())),
   SHORT_OUTAGE((simulationRun, about) -> {
-    List<String> otherHosts = simulationRun.othersThan(about.node());
-    simulationRun.fault(
-        about.node(), "briefly isolated:", () -> simulationRun.isolate(about.node(), otherHosts));
-    simulationRun
-        .scheduler()
-        .after(
-            about.recovery().dividedBy(2),
-            () -> otherHosts.forEach(other -> simulationRun.heal(about.node(), other)));
+    Runnable heal =
+        about.isolate(simulationRun, "briefly isolated:", simulationRun.othersThan(about.node()));
+    simulationRun.scheduler().after(about.recovery().dividedBy(2), heal);
     return () -> {};
   }),
   /** Only in a healthy cluster: the loss of a volume that has the only copy cannot be survived. */
@@ -45,16 +36,8 @@ enum Fault {
     }
     return () -> {};
   }),
-  POWER_OFF((simulationRun, about) -> {
-    simulationRun.fault(
-        about.node(), "without power:", () -> simulationRun.server(about.node()).powerOff());
-    return () -> simulationRun.server(about.node()).start(about.recovery());
-  }),
-
-  HANG((simulationRun, about) -> {
-    simulationRun.fault(about.node(), "hangs:", () -> simulationRun.server(about.node()).hang());
-    return () -> simulationRun.server(about.node()).thaw();
-  }),
+  POWER_OFF(stopServer("without power:", SimulatedServer::powerOff)),
+  HANG(onServer("hangs:", SimulatedServer::hang, SimulatedServer::thaw)),
 
   CUT((simulationRun, about) -> {
     simulationRun.fault(
@@ -72,35 +55,23 @@ enum Fault {
     return () -> simulationRun.heal(about.node(), about.other());
   }),
 
-  ISOLATE((simulationRun, about) -> {
-    List<String> otherHosts = simulationRun.othersThan(about.node());
-    simulationRun.fault(
-        about.node(), "cut from everybody:", () -> simulationRun.isolate(about.node(), otherHosts));
-    return () -> otherHosts.forEach(other -> simulationRun.heal(about.node(), other));
-  }),
+  ISOLATE((simulationRun, about) ->
+      about.isolate(simulationRun, "cut from everybody:", simulationRun.othersThan(about.node()))),
 
   OBSERVERS_LOSE((simulationRun, about) -> {
     List<String> hosts = simulationRun.machines().stream().map(InstanceHost::host).toList();
-    simulationRun.fault(
-        about.node(), "cut from all observers:", () -> simulationRun.isolate(about.node(), hosts));
-    return () -> hosts.forEach(host -> simulationRun.heal(about.node(), host));
+    return about.isolate(simulationRun, "cut from all observers:", hosts);
   }),
 
   OBSERVER_LOSES((simulationRun, about) -> {
     String host = about.instanceHost(simulationRun).host();
-    simulationRun.fault(
-        about.node(), "cut from " + host + ":", () -> simulationRun.cut(about.node(), host, true));
-    return () -> simulationRun.heal(about.node(), host);
+    return about.isolate(simulationRun, "cut from " + host + ":", List.of(host));
   }),
 
   STANDBYS_LOSE((simulationRun, about) -> {
     List<String> standbys =
         about.spec().names().stream().filter(name -> !name.equals(about.node())).toList();
-    simulationRun.fault(
-        about.node(),
-        "cut from all standbys:",
-        () -> simulationRun.isolate(about.node(), standbys));
-    return () -> standbys.forEach(name -> simulationRun.heal(about.node(), name));
+    return about.isolate(simulationRun, "cut from all standbys:", standbys);
   }),
 
   OBSERVER_PAUSED((simulationRun, about) -> {
@@ -155,17 +126,13 @@ enum Fault {
     return () -> {};
   }),
 
-  DISK_WEDGED((simulationRun, about) -> {
-    simulationRun.fault(
-        about.node(), "disk wedged:", () -> simulationRun.server(about.node()).wedge(true));
-    return () -> simulationRun.server(about.node()).wedge(false);
-  }),
-
-  REPLAY_PAUSED((simulationRun, about) -> {
-    simulationRun.fault(
-        about.node(), "replay paused:", () -> simulationRun.server(about.node()).pauseReplay(true));
-    return () -> simulationRun.server(about.node()).pauseReplay(false);
-  }),
+  DISK_WEDGED(
+      onServer("disk wedged:", server -> server.wedge(true), server -> server.wedge(false))),
+  REPLAY_PAUSED(
+      onServer(
+          "replay paused:",
+          server -> server.pauseReplay(true),
+          server -> server.pauseReplay(false))),
 
   REJECTING((simulationRun, about) -> {
     FailureKind kind =
@@ -204,13 +171,11 @@ enum Fault {
     return () -> simulationRun.network().loss(0);
   }),
 
-  WAIT_CANCELLED((simulationRun, about) -> {
-    simulationRun.fault(
-        about.node(),
-        "a wait for synchronous standbys is cancelled:",
-        () -> simulationRun.server(about.node()).cancelOldestWait());
-    return () -> {};
-  });
+  WAIT_CANCELLED(
+      onServer(
+          "a wait for synchronous standbys is cancelled:",
+          server -> server.commits().cancelOldest(),
+          _ -> {}));
 
   /** Whom it concerns, and how. */
   record About(
@@ -247,6 +212,12 @@ enum Fault {
       return simulationRun.machines().get(observer);
     }
 
+    /** Disconnects the node from the hosts, and returns the action that reconnects it. */
+    Runnable isolate(SimulationRun simulationRun, String description, List<String> hosts) {
+      simulationRun.fault(node, description, () -> simulationRun.isolate(node, hosts));
+      return () -> hosts.forEach(host -> simulationRun.heal(node, host));
+    }
+
     void runAtCall(SimulationRun simulationRun, InstanceHost instanceHost, Runnable action) {
       if (!instanceHost.running()) {
         return;
@@ -264,18 +235,33 @@ enum Fault {
 
   /** Makes it happen; what it returns ends it. */
   @FunctionalInterface
-  interface Deed {
+  interface Injector {
     Runnable in(SimulationRun simulationRun, About about);
   }
 
-  private final Deed deed;
+  private final Injector injector;
 
-  Fault(Deed deed) {
-    this.deed = deed;
+  Fault(Injector injector) {
+    this.injector = injector;
   }
 
   Runnable inject(SimulationRun simulationRun, About about) {
-    return deed.in(simulationRun, about);
+    return injector.in(simulationRun, about);
+  }
+
+  private static Injector onServer(
+      String description, Consumer<SimulatedServer> inject, Consumer<SimulatedServer> clear) {
+    return (simulationRun, about) -> {
+      SimulatedServer server = simulationRun.server(about.node());
+      simulationRun.fault(about.node(), description, () -> inject.accept(server));
+      return () -> clear.accept(server);
+    };
+  }
+
+  private static Injector stopServer(String description, Consumer<SimulatedServer> stop) {
+    return (simulationRun, about) ->
+        onServer(description, stop, server -> server.start(about.recovery()))
+            .in(simulationRun, about);
   }
 
   private static Runnable enterPhase(SimulationRun simulationRun, Phase phase) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.failoverdashboard.simulation.instance.DisabledSafeguard;
+import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.random.Fault.About;
 import org.failoverdashboard.simulation.world.ClusterSpec;
 import org.failoverdashboard.simulation.world.FinalState;
@@ -70,35 +71,30 @@ public final class RandomSimulationRun {
 
   private void planMembershipChanges(SimulationRun simulation, SimulationRunSpec spec) {
     ClusterSpec cluster = spec.clusters().getFirst();
+    Scheduler scheduler = simulation.scheduler();
     for (int i = random.nextInt(1, 5); i > 0; i--) {
       String node = cluster.names().get(random.nextInt(cluster.names().size()));
       Duration removalDelay = Duration.ofMillis(random.nextInt(1_000, 14_000));
-      simulation
-          .scheduler()
-          .after(
-              removalDelay,
-              () -> {
-                if (simulation.server(node).standby()
-                    && !simulation.published(cluster).name().equals(node)
-                    && simulation.recorded(cluster).nodes().size() > 1) {
-                  simulation.setMember(cluster, node, false);
-                }
-              });
-      simulation
-          .scheduler()
-          .after(
-              removalDelay.plusMillis(random.nextInt(1, 13_000)),
-              () -> simulation.setMember(cluster, node, true));
+      scheduler.after(
+          removalDelay,
+          () -> {
+            if (simulation.server(node).standby()
+                && !simulation.published(cluster).name().equals(node)
+                && simulation.recorded(cluster).nodes().size() > 1) {
+              simulation.setMember(cluster, node, false);
+            }
+          });
+      scheduler.after(
+          removalDelay.plusMillis(random.nextInt(1, 13_000)),
+          () -> simulation.setMember(cluster, node, true));
     }
     // The other faults mostly come before the first change of the list.
     for (int i = 0; i < 3; i++) {
       Fault fault = random.nextBoolean() ? randomSevereFault() : randomFault();
       About about = About.draw(new Fault.Draw(spec.clusters(), spec.observers()), random);
-      simulation
-          .scheduler()
-          .after(
-              WARM_UP_DURATION.plusMillis(random.nextInt(3_000, 20_000)),
-              () -> injectFault(simulation, fault, about));
+      scheduler.after(
+          WARM_UP_DURATION.plusMillis(random.nextInt(3_000, 20_000)),
+          () -> injectFault(simulation, fault, about));
     }
   }
 
@@ -163,17 +159,11 @@ public final class RandomSimulationRun {
           operationRandom.nextBoolean() ? null : names.get(operationRandom.nextInt(names.size()));
       boolean switchover = operationRandom.nextInt(4) > 0;
       Duration requestTime = WARM_UP_DURATION.plusMillis(operationRandom.nextInt(8_000));
-      simulationRun
-          .scheduler()
-          .after(
-              requestTime,
-              () -> {
-                if (switchover) {
-                  simulationRun.switchOver(cluster, target);
-                } else {
-                  simulationRun.failOver(cluster, target, Set.of());
-                }
-              });
+      Runnable request =
+          switchover
+              ? () -> simulationRun.switchOver(cluster, target)
+              : () -> simulationRun.failOver(cluster, target, Set.of());
+      simulationRun.scheduler().after(requestTime, request);
     }
   }
 

@@ -7,52 +7,43 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
 
 /** The actual state of a simulated cluster, regardless of what instances observe. */
-final class ActualClusterState implements ClusterInvariantChecker.Ground {
+record ActualClusterState(SimulationRun simulationRun, ClusterSpec spec) {
   /** Longer than any observation or lease may be old when it is acted on. */
   private static final Duration MIN_STABLE_DURATION = Duration.ofSeconds(8);
 
-  private final SimulationRun simulationRun;
-  private final ClusterSpec spec;
-
-  ActualClusterState(SimulationRun simulationRun, ClusterSpec spec) {
-    this.simulationRun = simulationRun;
-    this.spec = spec;
-  }
-
-  @Override
-  public long now() {
+  long now() {
     return simulationRun.scheduler().now();
   }
 
-  @Override
-  public Cluster recorded() {
+  Cluster recorded() {
     return simulationRun.recorded(spec);
   }
 
-  @Override
-  public boolean intended(FailoverStep step, NodeId node) {
+  boolean intended(FailoverStep step, NodeId node) {
     return simulationRun
         .statements()
         .intended(simulationRun.tables(), spec.cluster().id(), step, node);
   }
 
-  @Override
-  public int running() {
+  /** Counts the failovers of this cluster that are in progress. */
+  int running() {
     return simulationRun.statements().runningOf(simulationRun.tables(), spec.cluster().id());
   }
 
-  @Override
-  public boolean replacing(NodeId primary) {
+  /** Whether a failover that replaces this primary is in progress. */
+  boolean replacing(NodeId primary) {
     return simulationRun.statements().replacing(simulationRun.tables(), primary);
   }
 
-  @Override
-  public SimulatedServer server(String name) {
+  SimulatedServer server(String name) {
     return simulationRun.server(name);
   }
 
-  @Override
-  public String witnessAgainst(SimulatedServer primary, String instanceName) {
+  /**
+   * A standby that has streamed from that primary for long without a break, and reached the
+   * observer as long; empty when there is none.
+   */
+  String witnessAgainst(SimulatedServer primary, String instanceName) {
     String host = instanceName.substring(0, instanceName.indexOf('#'));
     boolean stablyHealthy = isStable(primary) && primary.takesWrites() && !primary.wedged();
     return !stablyHealthy

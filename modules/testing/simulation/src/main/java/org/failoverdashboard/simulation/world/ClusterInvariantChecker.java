@@ -31,7 +31,7 @@ final class ClusterInvariantChecker {
   private static final Duration RECENT_RESTART_WINDOW = Duration.ofSeconds(10);
 
   private final ClusterSpec spec;
-  private final Ground ground;
+  private final ActualClusterState actual;
   private final List<Acknowledged> acknowledged = new ArrayList<>();
 
   /** Those that an operator restored to an older state, and has take writes of another history. */
@@ -53,33 +53,10 @@ final class ClusterInvariantChecker {
   private long divergedRows;
   private long lostRows;
 
-  /** What is true, whoever knows it. */
-  interface Ground {
-    long now();
-
-    Cluster recorded();
-
-    boolean intended(FailoverStep step, NodeId node);
-
-    /** How many failovers of it have begun and not ended. */
-    int running();
-
-    /** A failover that replaces that primary has begun and not ended. */
-    boolean replacing(NodeId primary);
-
-    SimulatedServer server(String name);
-
-    /**
-     * A standby that has streamed from that primary for long without a break, and reached the
-     * observer as long; empty when there is none.
-     */
-    String witnessAgainst(SimulatedServer primary, String instanceName);
-  }
-
-  ClusterInvariantChecker(ClusterSpec spec, Ground ground) {
+  ClusterInvariantChecker(ClusterSpec spec, ActualClusterState actual) {
     this.spec = spec;
-    this.ground = ground;
-    this.lastPromoted = ground.server(spec.names().getFirst());
+    this.actual = actual;
+    this.lastPromoted = actual.server(spec.names().getFirst());
     this.promotingServer = lastPromoted;
     this.recordedCluster = spec.cluster();
     this.term = recordedCluster.term();
@@ -146,7 +123,7 @@ final class ClusterInvariantChecker {
 
   /** After every event. */
   void check() {
-    Cluster now = ground.recorded();
+    Cluster now = actual.recorded();
     if (now != recordedCluster && now.term() < recordedCluster.term()) {
       throw new InvariantViolation(
           "terms-grow", "term " + now.term() + " follows " + recordedCluster.term());
@@ -188,7 +165,7 @@ final class ClusterInvariantChecker {
       throw new InvariantViolation("terms-grow", "term " + newTerm + " follows " + term);
     }
     term = newTerm;
-    if (ground.running() > 1) {
+    if (actual.running() > 1) {
       throw new InvariantViolation(
           "one-failover", "term " + newTerm + " began before the last had ended");
     }
@@ -196,9 +173,9 @@ final class ClusterInvariantChecker {
     if (rule.isBlank()) {
       throw new InvariantViolation("rule-named", "term " + newTerm + " has no rule");
     }
-    SimulatedServer oldPrimary = ground.server(name(preFailoverTopology.oldPrimary()));
+    SimulatedServer oldPrimary = actual.server(name(preFailoverTopology.oldPrimary()));
     String witness =
-        needsProof(preFailoverTopology) ? ground.witnessAgainst(oldPrimary, instanceName) : "";
+        needsProof(preFailoverTopology) ? actual.witnessAgainst(oldPrimary, instanceName) : "";
     if (!witness.isEmpty()) {
       throw new InvariantViolation(
           "evidence",
@@ -213,7 +190,7 @@ final class ClusterInvariantChecker {
 
   void onPublished(Cluster cluster, NodeId primary, String reason) {
     requireFaultInjected(name(primary) + " was " + reason);
-    SimulatedServer server = ground.server(name(primary));
+    SimulatedServer server = actual.server(name(primary));
     if (!changedManually && !acknowledged.stream().allMatch(commit -> commit.isStoredOn(server))) {
       throw new InvariantViolation("followed", server.name() + " lacks rows, and was " + reason);
     }
@@ -228,7 +205,7 @@ final class ClusterInvariantChecker {
     requireFaultInjected(step + " was done to " + server.name());
     Node node = node(server);
     boolean releasesPrimary = step == FailoverStep.RELEASE && node.id().equals(publishedPrimary);
-    if (!releasesPrimary && !ground.intended(step, node.id())) {
+    if (!releasesPrimary && !actual.intended(step, node.id())) {
       throw new InvariantViolation(
           "intent-first", step + " of " + server.name() + " was never intended");
     }
@@ -239,12 +216,12 @@ final class ClusterInvariantChecker {
     requireFaultInjected(server.name() + " was fenced");
     requireNotInMaintenance("fencing", server);
     Node node = node(server);
-    if (!ground.intended(FailoverStep.FENCE, node.id())) {
+    if (!actual.intended(FailoverStep.FENCE, node.id())) {
       throw new InvariantViolation(
           "intent-first", "fencing of " + server.name() + " was never intended");
     }
-    boolean primary = node.id().equals(ground.recorded().primary());
-    if (primary && !ground.replacing(node.id())) {
+    boolean primary = node.id().equals(actual.recorded().primary());
+    if (primary && !actual.replacing(node.id())) {
       throw new InvariantViolation(
           "primary-kept", "the published primary " + server.name() + " was fenced");
     }
@@ -258,7 +235,7 @@ final class ClusterInvariantChecker {
   void onRejoinStarted(SimulatedServer server) {
     requireFaultInjected(server.name() + " is made a standby");
     restoredServers.remove(server);
-    boolean primary = node(server).id().equals(ground.recorded().primary());
+    boolean primary = node(server).id().equals(actual.recorded().primary());
     if (primary && server == lastPromoted && server.takesWrites()) {
       throw new InvariantViolation(
           "primary-kept", "the primary " + server.name() + " was made a standby");
@@ -303,7 +280,7 @@ final class ClusterInvariantChecker {
 
   private boolean hasRunContinuously(SimulatedServer server) {
     return server.life() == SimulatedServer.Life.RUNNING
-        && ground.now() - server.startedAt() > RECENT_RESTART_WINDOW.toNanos();
+        && actual.now() - server.startedAt() > RECENT_RESTART_WINDOW.toNanos();
   }
 
   void onPromoted(SimulatedServer server) {
@@ -339,7 +316,7 @@ final class ClusterInvariantChecker {
 
   /** As the records have it now: an operator may have changed it. */
   private Node node(SimulatedServer server) {
-    return ground
+    return actual
         .recorded()
         .node(server.name())
         .or(() -> spec.cluster().node(server.name()))

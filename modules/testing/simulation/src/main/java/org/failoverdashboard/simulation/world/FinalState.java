@@ -30,9 +30,7 @@ public enum FinalState {
    */
   public static FinalState afterLong(SimulationRun simulationRun) {
     for (ClusterInvariantChecker checker : simulationRun.checkers()) {
-      if (simulationRun
-          .statements()
-          .running(simulationRun.tables(), checker.spec().cluster().id())) {
+      if (simulationRun.isFailingOver(checker.spec().names().getFirst())) {
         throw new InvariantViolation(
             "ends", "a failover of " + checker.spec().cluster().name() + " does not end");
       }
@@ -86,9 +84,7 @@ public enum FinalState {
   private static boolean isHealthy(SimulationRun simulationRun, ClusterInvariantChecker checker) {
     SimulatedServer primary = simulationRun.published(checker.spec());
     return primary.takesWrites()
-        && !simulationRun
-            .statements()
-            .running(simulationRun.tables(), checker.spec().cluster().id())
+        && !simulationRun.isFailingOver(checker.spec().names().getFirst())
         && checker.spec().names().stream()
             .map(simulationRun::server)
             .filter(server -> server != primary)

@@ -5,6 +5,10 @@ import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
 
+
+
+
+
 /**
  * A simulated client that writes continuously to the presumed primary. It treats timeouts and
  * cancelled commit waits as failures.
@@ -47,20 +51,10 @@ final class SimulatedClient {
   private void write() {
     int writeNumber = ++number;
     SimulatedServer server = target.get();
-    network.send(
-        host,
-        server.name(),
-        () ->
-            server.arrive(
-                server.currentLife(),
-                () ->
-                    server.commit(
-                        host,
-                        forceWrite,
-                        acknowledged ->
-                            network.send(server.name(), host, () -> onResponse(writeNumber))),
-                () -> network.send(server.name(), host, () -> onResponse(writeNumber))));
-    scheduler.afterNanos(TIMEOUT, () -> writeNext(writeNumber));
+    Runnable respond = () -> network.send(server.name(), host, () -> onResponse(writeNumber));
+Runnable commit = () -> server.commits().commit(host, forceWrite, _ -> respond.run());
+network.send(host, server.name(), () -> server.arrive(server.generation(), commit, respond));
+scheduler.afterNanos(TIMEOUT, () -> writeNext(writeNumber));
   }
 
   private void onResponse(int writeNumber) {

@@ -4,26 +4,18 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
 
 /** Simulates the rejoin command, which rebuilds a former primary from a base backup. */
-final class SimulatedRejoinCommand implements RejoinAction {
+record SimulatedRejoinCommand(SimulationRun simulationRun) implements RejoinAction {
   private static final Duration REJOIN_DURATION = Duration.ofSeconds(2);
-
-  private final SimulationRun simulationRun;
-
-  SimulatedRejoinCommand(SimulationRun simulationRun) {
-    this.simulationRun = simulationRun;
-  }
 
   @Override
   public void begin(Request request, Consumer<Result> callback) {
     SimulatedServer server = simulationRun.server(request.node().name());
-    simulationRun
-        .scheduler()
-        .at(
-            simulationRun.scheduler().now(),
-            () -> startRejoin(server, request.primary(), callback));
+    Scheduler scheduler = simulationRun.scheduler();
+    scheduler.at(scheduler.now(), () -> startRejoin(server, request.primary(), callback));
   }
 
   private void startRejoin(SimulatedServer server, Node primary, Consumer<Result> callback) {

@@ -20,7 +20,6 @@ import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.supervise.operations.PendingOperation;
-import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -38,6 +37,8 @@ import org.failoverdashboard.simulation.postgres.ServerEventListener;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.failoverdashboard.simulation.postgres.WalRecord;
 import org.jspecify.annotations.Nullable;
+
+
 
 /** One deterministic simulation run of servers, clients, instances and networks in virtual time. */
 public final class SimulationRun
@@ -116,15 +117,13 @@ public final class SimulationRun
   }
 
   private InstanceEnvironment environment() {
-    RejoinAction hosts = new SimulatedRejoinCommand(this);
     return new InstanceEnvironment(
         network,
         servers,
         regionsByInstance,
         regions,
         control,
-        statements,
-        hosts,
+        statements, new SimulatedRejoinCommand(this),
         this,
         this::onEvent,
         () -> operationRequested,

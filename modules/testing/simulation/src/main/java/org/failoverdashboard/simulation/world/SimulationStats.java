@@ -2,6 +2,7 @@ package org.failoverdashboard.simulation.world;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.failoverdashboard.common.events.DomainEvent;
 
 /** Counts events in one or more simulation runs. */
@@ -107,13 +108,8 @@ public final class SimulationStats {
   }
 
   private static String toJson(Map<String, Long> counts) {
-    StringBuilder text = new StringBuilder("{");
-    counts.forEach((key, count) ->
-        text.append(text.length() == 1 ? "" : ", ")
-            .append('"')
-            .append(key)
-            .append("\": ")
-            .append(count));
-    return text.append('}').toString();
+    return counts.entrySet().stream()
+        .map(entry -> "\"" + entry.getKey() + "\": " + entry.getValue())
+        .collect(Collectors.joining(", ", "{", "}"));
   }
 }

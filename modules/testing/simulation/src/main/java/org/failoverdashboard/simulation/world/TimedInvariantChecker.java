@@ -3,9 +3,11 @@ package org.failoverdashboard.simulation.world;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.control.SimulatedControlDatabase;
+import org.failoverdashboard.simulation.net.HostNetwork;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
 
 /** Checks the invariants that depend on elapsed time rather than on one event. */
@@ -67,15 +69,9 @@ final class TimedInvariantChecker {
 
   private boolean canReach(
       InstanceHost instanceHost, SimulatedServer server, SimulatedServer primary) {
+    HostNetwork network = simulationRun.network();
     return instanceHost.leading()
-        && simulationRun
-            .network()
-            .openFor(Duration.ofSeconds(5), instanceHost.host(), server.name())
-        && simulationRun
-            .network()
-            .openFor(Duration.ofSeconds(5), instanceHost.host(), primary.name())
-        && simulationRun
-            .network()
-            .openFor(Duration.ofSeconds(5), instanceHost.host(), SimulatedControlDatabase.HOST);
+        && Stream.of(server.name(), primary.name(), SimulatedControlDatabase.HOST)
+            .allMatch(host -> network.openFor(Duration.ofSeconds(5), instanceHost.host(), host));
   }
 }
