@@ -11,10 +11,14 @@ import java.util.Optional;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.lab.network.LinkFault.Direction;
 
-
-
 /** One connection through a proxy: two pumps, one for each direction. */
-record ProxiedConnection(Socket client, Socket server, InputStream fromClient, String peer, ProxyLinks links, Time time) {
+record ProxiedConnection(
+    Socket client,
+    Socket server,
+    InputStream fromClient,
+    String peer,
+    ProxyLinks links,
+    Time time) {
 
   static ProxiedConnection open(
       Socket client, Socket server, boolean identifiesPeer, ProxyLinks links, Time time)
@@ -32,8 +36,6 @@ record ProxiedConnection(Socket client, Socket server, InputStream fromClient, S
     }
     return new ProxiedConnection(client, server, in, peer, links, time);
   }
-
-
 
   /** Carries bytes both ways until one side ends. */
   void pump() {

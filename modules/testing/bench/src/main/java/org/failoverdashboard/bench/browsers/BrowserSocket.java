@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-
-
 /** One browser's WebSocket. It is used by the thread of its {@link SocketLoop} only. */
 final class BrowserSocket implements FrameParser.Sink {
   private final SocketLoop loop;

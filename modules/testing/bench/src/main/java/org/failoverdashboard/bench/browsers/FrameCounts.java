@@ -2,8 +2,6 @@ package org.failoverdashboard.bench.browsers;
 
 import org.failoverdashboard.bench.Histogram;
 
-
-
 /**
  * Counts the WebSocket frames received in an interval. One thread updates it and then passes it to
  * the reader.

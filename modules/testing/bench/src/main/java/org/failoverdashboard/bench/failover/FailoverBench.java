@@ -21,8 +21,6 @@ import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 
-
-
 /**
  * Measures failovers for {@code ./failover bench failover}. Each run injects a primary failure
  * under write load and waits for the failover and the rejoin.

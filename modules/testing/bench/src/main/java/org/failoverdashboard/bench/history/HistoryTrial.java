@@ -25,8 +25,6 @@ import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
-
-
 /** One run of the benchmark of history against one database. */
 final class HistoryTrial {
   private static final int STREAM_COUNT = 200;
@@ -54,7 +52,7 @@ final class HistoryTrial {
   private final int nodeCount;
   private final CommandContext commandContext;
   private final CliConsole console;
-private final SplittableRandom random = new SplittableRandom(5);
+  private final SplittableRandom random = new SplittableRandom(5);
   private final IdGenerator idGenerator;
   private final Instant start;
 
@@ -66,7 +64,7 @@ private final SplittableRandom random = new SplittableRandom(5);
     this.nodeCount = size.nodes();
     this.commandContext = commandContext;
     this.console = commandContext.console();
-this.idGenerator = new UuidV7(commandContext.time(), random);
+    this.idGenerator = new UuidV7(commandContext.time(), random);
     this.start =
         commandContext.time().now().minus(Duration.ofHours(3)).truncatedTo(ChronoUnit.HOURS);
     this.fill = new HistoryFill(sql, start);
@@ -80,12 +78,15 @@ this.idGenerator = new UuidV7(commandContext.time(), random);
     history.createPartitions(SampleResolution.MINUTE, start.minus(Duration.ofDays(days)), end);
     history.createPartitions(SampleResolution.HOUR, start.minus(Duration.ofDays(days)), end);
     List<Double> eventRates =
-        console.stepWithResult("Writing events", () -> sampleRates(this::writeEventBatch, EVENT_BATCH_SIZE, size.events()));
+        console.stepWithResult(
+            "Writing events",
+            () -> sampleRates(this::writeEventBatch, EVENT_BATCH_SIZE, size.events()));
     long eventBytes = tableBytes("event");
     List<Double> sampleRates = writeSamples();
     long sampleBytes = tableBytes("sample");
     double rollUpMs = measureRollUp();
-    console.step("Filling in " + days + " days of minutes and hours", () -> fill.fillAggregates(days));
+    console.step(
+        "Filling in " + days + " days of minutes and hours", () -> fill.fillAggregates(days));
     List<HistoryResult.ReadTimes> readTimes = measureReads(days);
     long startNanos = commandContext.time().nanoTime();
     HashChainReport chain = StandaloneHistory.verify(controlDatabase, null);
@@ -108,9 +109,11 @@ this.idGenerator = new UuidV7(commandContext.time(), random);
     // The first makes every node known to the database.
     writeSampleBatch();
     if (size.samples() > 1) {
-      console.step("Filling in older samples", () -> fill.writeSampleBatch(size.samples(), nodeCount));
+      console.step(
+          "Filling in older samples", () -> fill.writeSampleBatch(size.samples(), nodeCount));
     }
-    return console.stepWithResult("Writing samples", () -> sampleRates(this::writeSampleBatch, nodeCount, 1));
+    return console.stepWithResult(
+        "Writing samples", () -> sampleRates(this::writeSampleBatch, nodeCount, 1));
   }
 
   private int eventCount;
@@ -207,10 +210,8 @@ this.idGenerator = new UuidV7(commandContext.time(), random);
     return "chart of " + days + " days";
   }
 
-
-
   /** Repeats the work, and returns the rows written in each whole second. */
-private List<Double> sampleRates(Work work, int batchSize, int minRows) {
+  private List<Double> sampleRates(Work work, int batchSize, int minRows) {
     List<Double> rates = new ArrayList<>();
     long rows = 0;
     long startNanos = commandContext.time().nanoTime();

@@ -17,8 +17,6 @@ import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.ShutdownHook;
 
-
-
 /** {@code ./failover bench live}: measures the way from a probe to a browser. */
 public final class LiveBench {
   private static final String OPTIONS =

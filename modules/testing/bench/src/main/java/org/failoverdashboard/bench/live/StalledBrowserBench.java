@@ -12,10 +12,9 @@ import org.failoverdashboard.bench.browsers.ReceivedPush;
 import org.failoverdashboard.bench.browsers.SimulatedBrowsers;
 import org.failoverdashboard.bench.servers.ReadOnlyToggler;
 
-
-
 /** Measures push delivery while some browsers stop reading. */
-record StalledBrowserBench(LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
+record StalledBrowserBench(
+    LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
   private static final int PAUSED_BROWSERS = 20;
   private static final double P99_TARGET_MS = 40;
 
@@ -29,7 +28,6 @@ record StalledBrowserBench(LoadTestEnvironment environment, LiveBench.Settings s
   private static final Duration WARM_UP = Duration.ofSeconds(40);
 
   private static final Duration CATCH_UP_TIME = Duration.ofSeconds(4);
-
 
   /** What one browser knows of the clusters: the state of each, by its id. */
   private static final class BrowserState {

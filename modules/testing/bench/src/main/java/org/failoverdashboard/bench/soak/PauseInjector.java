@@ -11,8 +11,6 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.launcher.LauncherException;
 
-
-
 /**
  * Stalls an instance by suspending its process or forcing a full garbage collection. Not
  * thread-safe.
@@ -26,7 +24,7 @@ final class PauseInjector {
   private final RandomGenerator random;
   private final Time time;
   private final LongSummaryStatistics pauseMillis = new LongSummaryStatistics();
-private final LongSummaryStatistics gcMillis = new LongSummaryStatistics();
+  private final LongSummaryStatistics gcMillis = new LongSummaryStatistics();
 
   PauseInjector(LibertyServer liberty, Duration maxPause, RandomGenerator random, Time time) {
     this.liberty = liberty;
@@ -35,10 +33,14 @@ private final LongSummaryStatistics gcMillis = new LongSummaryStatistics();
     this.time = time;
   }
 
-  LongSummaryStatistics pauseMillis() { return pauseMillis; }
+  LongSummaryStatistics pauseMillis() {
+    return pauseMillis;
+  }
 
-/** Includes the time that jcmd takes to start. */
-LongSummaryStatistics gcMillis() { return gcMillis; }
+  /** Includes the time that jcmd takes to start. */
+  LongSummaryStatistics gcMillis() {
+    return gcMillis;
+  }
 
   /** How long nothing happens before the next one. */
   Duration nextQuietTime() {
@@ -81,8 +83,4 @@ LongSummaryStatistics gcMillis() { return gcMillis; }
     }
     gcMillis.accept(TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - start));
   }
-
-
-
-
 }

@@ -9,8 +9,6 @@ import java.util.Optional;
 import org.failoverdashboard.lab.writers.CommitGap;
 import org.failoverdashboard.lab.writers.LabWriter;
 
-
-
 /**
  * The result of a soak test.
  *
@@ -56,7 +54,10 @@ record SoakResult(
         jitter.toMillis(),
         monitor.failovers(),
         monitor.suspicions(),
-        Math.toIntExact(pauseInjector.pauseMillis().getCount()), Math.max(0, pauseInjector.pauseMillis().getMax()), Math.toIntExact(pauseInjector.gcMillis().getCount()), Math.max(0, pauseInjector.gcMillis().getMax()),
+        Math.toIntExact(pauseInjector.pauseMillis().getCount()),
+        Math.max(0, pauseInjector.pauseMillis().getMax()),
+        Math.toIntExact(pauseInjector.gcMillis().getCount()),
+        Math.max(0, pauseInjector.gcMillis().getMax()),
         monitor.worstResponseTime().toMillis(),
         monitor.failedPolls(),
         worstGap,

@@ -19,8 +19,6 @@ import org.failoverdashboard.simulation.postgres.ServerSession;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;
 
-
-
 /**
  * Implements node operations on simulated servers, mirroring the production SQL statement by
  * statement.

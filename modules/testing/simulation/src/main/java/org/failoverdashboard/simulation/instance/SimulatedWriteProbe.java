@@ -11,8 +11,6 @@ import org.failoverdashboard.simulation.postgres.ServerSession;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.jspecify.annotations.Nullable;
 
-
-
 /** Runs write probes on a simulated primary over a persistent connection. */
 final class SimulatedWriteProbe implements WriteProbe.Connection {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
@@ -88,7 +86,8 @@ final class SimulatedWriteProbe implements WriteProbe.Connection {
       return connections.withSession(
           primary,
           QUERY_TIMEOUT,
-          querySession -> querySession.call(QUERY_TIMEOUT, server -> server.commits().waitEvent(label)));
+          querySession ->
+              querySession.call(QUERY_TIMEOUT, server -> server.commits().waitEvent(label)));
     }
 
     @Override

@@ -9,15 +9,12 @@ import java.util.Map;
 import java.util.Set;
 import org.failoverdashboard.simulation.kernel.Scheduler;
 
-
-
 /**
  * Simulates the directed links between hosts. As with TCP, data sent during a partition is
  * delivered afterwards, unless the sender has lost power.
  */
 public final class HostNetwork {
   private record Link(String from, String to) {}
-
 
   private final Scheduler scheduler;
   private final Map<Link, Duration> delays = new HashMap<>();

@@ -6,8 +6,6 @@ import java.util.function.Consumer;
 import org.failoverdashboard.monitoring.domain.WriteProbe;
 import org.failoverdashboard.monitoring.domain.WriteStallDetector;
 
-
-
 /** Commits that wait: for the disk first, then for the synchronous standbys. */
 public final class PendingCommits {
   private record Waiting(WalRecord row, int index, Consumer<Boolean> answer) {}
@@ -89,7 +87,7 @@ public final class PendingCommits {
   }
 
   /** The wait event of the session that commits that, as {@code pg_stat_activity} has it. */
-public String waitEvent(String label) {
+  public String waitEvent(String label) {
     if (unwritten.stream().anyMatch(commit -> commit.what().equals(label))) {
       return "IO/WALSync";
     }

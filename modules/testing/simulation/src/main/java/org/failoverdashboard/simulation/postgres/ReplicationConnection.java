@@ -2,7 +2,6 @@ package org.failoverdashboard.simulation.postgres;
 
 import java.util.function.Consumer;
 
-
 /** A simulated replication connection, valid until either server restarts. */
 final class ReplicationConnection {
   private final SimulatedServer from;
@@ -46,11 +45,15 @@ final class ReplicationConnection {
     return to;
   }
 
-  void sendToSender(Consumer<WalSenders> message) { to.sendTo(from, senderGeneration, () -> message.accept(from.senders())); }
+  void sendToSender(Consumer<WalSenders> message) {
+    to.sendTo(from, senderGeneration, () -> message.accept(from.senders()));
+  }
 
-void sendToReceiver(Consumer<SimulatedWalReceiver> message) { from.sendTo(to, receiverGeneration, () -> message.accept(to.receiver())); }
+  void sendToReceiver(Consumer<SimulatedWalReceiver> message) {
+    from.sendTo(to, receiverGeneration, () -> message.accept(to.receiver()));
+  }
 
-int receiverGeneration() {
+  int receiverGeneration() {
     return receiverGeneration;
   }
 

@@ -13,8 +13,6 @@ import org.failoverdashboard.simulation.kernel.SimulatedProcess;
 import org.failoverdashboard.simulation.net.HostNetwork;
 import org.jspecify.annotations.Nullable;
 
-
-
 /**
  * A client session on a simulated server. A statement is executed on arrival, even if the client
  * has stopped waiting.
@@ -117,12 +115,16 @@ public final class ServerSession implements NodeMonitor.Session {
 
   /** Sends a commit; as many can be waited for as there are sessions. */
   public Commit commit(String label) throws NodeException, InterruptedException {
-    SlowStatement<Boolean> statement = (target, reply) -> target.commits().commit(label, false, success -> reply.accept(commitReply(success)));
-return new Commit(send(statement));
-}
+    SlowStatement<Boolean> statement =
+        (target, reply) ->
+            target.commits().commit(label, false, success -> reply.accept(commitReply(success)));
+    return new Commit(send(statement));
+  }
 
-private static Reply<Boolean> commitReply(boolean acknowledged) {
-return acknowledged ? new Reply.Result<>(true) : new Reply.Error<>(new NodeException(FailureKind.ERROR, "takes no writes"));
+  private static Reply<Boolean> commitReply(boolean acknowledged) {
+    return acknowledged
+        ? new Reply.Result<>(true)
+        : new Reply.Error<>(new NodeException(FailureKind.ERROR, "takes no writes"));
   }
 
   /** Commits something, and returns when that is acknowledged. */

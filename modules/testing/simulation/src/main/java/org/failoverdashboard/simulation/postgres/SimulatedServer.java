@@ -13,10 +13,6 @@ import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 import org.jspecify.annotations.Nullable;
 
-
-
-
-
 /** A simulated PostgreSQL server with persistent and volatile state. */
 public final class SimulatedServer {
   /** Whether anything runs there. */
@@ -209,11 +205,11 @@ public final class SimulatedServer {
   }
 
   /** Sends a replication message, which is dropped if the peer has restarted since. */
-void sendTo(SimulatedServer peer, int peerGeneration, Runnable message) {
-network.send(name, peer.name, () -> peer.arrive(peerGeneration, message, () -> {}));
-}
+  void sendTo(SimulatedServer peer, int peerGeneration, Runnable message) {
+    network.send(name, peer.name, () -> peer.arrive(peerGeneration, message, () -> {}));
+  }
 
-private void runOrDefer(Runnable task) {
+  private void runOrDefer(Runnable task) {
     if (hung) {
       deferredTasks.add(task);
     } else {
@@ -392,8 +388,6 @@ private void runOrDefer(Runnable task) {
     senders.send();
   }
 
-
-
   /**
    * A commit that waits for this server's own disk only.
    *
@@ -424,12 +418,6 @@ private void runOrDefer(Runnable task) {
     return position();
   }
 
-
-
-
-
-
-
   @Override
   public String toString() {
     return "%s: %s%s%s%s%s, timeline %d, %d rows, upstream '%s', receiver %s"
@@ -445,8 +433,6 @@ private void runOrDefer(Runnable task) {
             settings.upstream(),
             receiver);
   }
-
-
 
   /**
    * On its host an operator restores it to an older state, and has it take writes: it opens a later

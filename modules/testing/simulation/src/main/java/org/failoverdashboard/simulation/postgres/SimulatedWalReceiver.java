@@ -9,8 +9,6 @@ import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 import org.jspecify.annotations.Nullable;
 
-
-
 /** The WAL receiver of a standby. */
 public final class SimulatedWalReceiver {
   /** PostgreSQL's own default of {@code wal_retrieve_retry_interval}. */
@@ -167,8 +165,6 @@ public final class SimulatedWalReceiver {
   private void sendDisconnect(ReplicationConnection closedConnection) {
     closedConnection.sendToSender(senders -> senders.removeConnection(closedConnection));
   }
-
-
 
   void clearConnection() {
     connection = null;

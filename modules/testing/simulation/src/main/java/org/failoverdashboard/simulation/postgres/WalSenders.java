@@ -10,8 +10,6 @@ import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
 import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 
-
-
 /** The WAL senders of a simulated server. A reconnecting standby can briefly have two. */
 public final class WalSenders {
   /** PostgreSQL's own default (manual, 19.6.1 wal_sender_timeout). */
@@ -38,7 +36,7 @@ public final class WalSenders {
     ReplicationConnection connection =
         new ReplicationConnection(server, standby, standbyGeneration, standbyRows, scheduler.now());
     connections.add(connection);
-connection.sendToReceiver(receiver -> receiver.onConnected(connection, attempt));
+    connection.sendToReceiver(receiver -> receiver.onConnected(connection, attempt));
     server.commits().releaseReplicated();
   }
 
@@ -103,7 +101,7 @@ connection.sendToReceiver(receiver -> receiver.onConnected(connection, attempt))
   /** The kernel closes the connections of a killed server. */
   void closeOnProcessExit() {
     for (ReplicationConnection connection : connections) {
-connection.sendToReceiver(receiver -> receiver.onConnectionLost(connection));
+      connection.sendToReceiver(receiver -> receiver.onConnectionLost(connection));
     }
   }
 

@@ -13,8 +13,6 @@ import org.failoverdashboard.simulation.world.FinalState;
 import org.failoverdashboard.simulation.world.InstanceHost;
 import org.failoverdashboard.simulation.world.SimulationRun;
 
-
-
 /** The temporary faults that a simulation run can inject. */
 enum Fault {
   KILL(stopServer("killed:", SimulatedServer::kill)),

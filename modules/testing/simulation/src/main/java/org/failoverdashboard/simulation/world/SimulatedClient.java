@@ -5,10 +5,6 @@ import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
 
-
-
-
-
 /**
  * A simulated client that writes continuously to the presumed primary. It treats timeouts and
  * cancelled commit waits as failures.
@@ -52,9 +48,9 @@ final class SimulatedClient {
     int writeNumber = ++number;
     SimulatedServer server = target.get();
     Runnable respond = () -> network.send(server.name(), host, () -> onResponse(writeNumber));
-Runnable commit = () -> server.commits().commit(host, forceWrite, _ -> respond.run());
-network.send(host, server.name(), () -> server.arrive(server.generation(), commit, respond));
-scheduler.afterNanos(TIMEOUT, () -> writeNext(writeNumber));
+    Runnable commit = () -> server.commits().commit(host, forceWrite, _ -> respond.run());
+    network.send(host, server.name(), () -> server.arrive(server.generation(), commit, respond));
+    scheduler.afterNanos(TIMEOUT, () -> writeNext(writeNumber));
   }
 
   private void onResponse(int writeNumber) {

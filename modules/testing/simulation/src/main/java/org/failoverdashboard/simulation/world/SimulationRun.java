@@ -38,8 +38,6 @@ import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.failoverdashboard.simulation.postgres.WalRecord;
 import org.jspecify.annotations.Nullable;
 
-
-
 /** One deterministic simulation run of servers, clients, instances and networks in virtual time. */
 public final class SimulationRun
     implements ServerEventListener,
@@ -123,7 +121,8 @@ public final class SimulationRun
         regionsByInstance,
         regions,
         control,
-        statements, new SimulatedRejoinCommand(this),
+        statements,
+        new SimulatedRejoinCommand(this),
         this,
         this::onEvent,
         () -> operationRequested,
