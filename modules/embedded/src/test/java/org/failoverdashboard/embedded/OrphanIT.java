@@ -32,7 +32,7 @@ class OrphanIT {
   }
 
   @ParameterizedTest
-  @MethodSource("org.failoverdashboard.embedded.PostgresServerIT#everyWayOfThisMachine")
+  @MethodSource("org.failoverdashboard.embedded.PostgresServerIT#availableProcessUsers")
   void everyServerEndsWhenItsParentIsKilled(ProcessUser user) throws Exception {
     Process parent =
         new ProcessBuilder(

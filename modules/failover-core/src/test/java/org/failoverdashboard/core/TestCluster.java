@@ -540,7 +540,7 @@ public final class TestCluster {
     return fails(name, FailureKind.REFUSED);
   }
 
-  /** Refuses for longer than any silence limit. */
+  /** Refuses for longer than any unresponsive timeout. */
   public TestCluster refusesPastSilenceLimit(String name) {
     return refusesFor(name, Duration.ofSeconds(2));
   }
@@ -550,7 +550,9 @@ public final class TestCluster {
     return addProbeResult(name, new ProbeResult.Failed(FailureKind.REFUSED, "refused"), sinceNanos);
   }
 
-  /** Silent for longer than any silence limit, and its standbys have heard nothing either. */
+  /**
+   * Silent for longer than any unresponsive timeout, and its standbys have heard nothing either.
+   */
   public static TestCluster silentPrimary(String standbyNames, String... exemptions) {
     long sinceNanos = NOW - Duration.ofSeconds(2).toNanos();
     return new TestCluster()

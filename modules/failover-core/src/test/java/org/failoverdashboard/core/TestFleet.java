@@ -111,7 +111,7 @@ public final class TestFleet {
     return this;
   }
 
-  /** Sets the silence limit. */
+  /** Sets the unresponsive timeout. */
   public TestFleet silenceLimit(long milliseconds) {
     policy = policy.with(PolicyField.SILENCE_LIMIT_MS, milliseconds);
     return this;

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param id the id of the guard, rule or check
  * @param reason the explanation for users
  * @param remedy how to resolve it; null if there is nothing to add
- * @param lift the override to request, from {@link ManualFailoverRequest#OVERRIDABLE}; null if
- *     there is none
+ * @param lift the override to request, from {@link ManualFailoverRequest#OVERRIDABLE_GUARDS}; null
+ *     if there is none
  * @param risk the risk of the override; null if there is no override
  * @param acts alternative actions, best first
  */

@@ -141,8 +141,8 @@ public record DecisionFacts(
   }
 
   /**
-   * Whether the primary has been unavailable for the silence limit while every responding standby
-   * is detached. A detached standby cannot serve as a witness.
+   * Whether the primary has been unavailable for the unresponsive timeout while every responding
+   * standby is detached. A detached standby cannot serve as a witness.
    */
   public static boolean allWitnessesDetached(
       ClusterObservations observations, Diagnosis diagnosis, long nowNanos) {

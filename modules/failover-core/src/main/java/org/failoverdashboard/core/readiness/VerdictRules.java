@@ -157,8 +157,8 @@ public final class VerdictRules {
   }
 
   /**
-   * Returns the rest of the silence limit; 0 for failures that time cannot confirm, such as an
-   * untrusted certificate.
+   * Returns the rest of the unresponsive timeout; 0 for failures that time cannot confirm, such as
+   * an untrusted certificate.
    */
   private static long remainingMs(DecisionSnapshot now, NodeObservations primary) {
     if (primary

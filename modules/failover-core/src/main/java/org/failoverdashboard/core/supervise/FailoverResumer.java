@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * finished, unless the servers show that it never happened and the cluster continued without it.
  */
 final class FailoverResumer {
-  /** Extra time after the silence limit for the remaining witnesses to respond. */
+  /** Extra time after the unresponsive timeout for the remaining witnesses to respond. */
   private static final Duration WITNESS_TIMEOUT = Duration.ofSeconds(1);
 
   /** The timeout for probing the nodes. */
@@ -362,7 +362,7 @@ final class FailoverResumer {
                 .filter(failed -> failed.kind().meaning() != FailureKind.Meaning.DEAD_AT_ONCE)
                 .isPresent()
             && !isDown(observations, formerPrimary.node().id());
-    // The failover ends once the node has been down for the silence limit.
+    // The failover ends once the node has been down for the unresponsive timeout.
     return candidateState == null
         ? progress.heldBack()
         : candidateState.inRecovery() && unresponsive;

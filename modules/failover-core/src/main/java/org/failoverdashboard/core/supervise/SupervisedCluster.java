@@ -132,7 +132,10 @@ public final class SupervisedCluster {
     }
   }
 
-  /** Returns whether the silence limit has passed. Until then a failover may be about to start. */
+  /**
+   * Returns whether the unresponsive timeout has passed. Until then a failover may be about to
+   * start.
+   */
   private static boolean isPastSilenceLimit(DecisionSnapshot snapshot) {
     ClusterObservations observations = snapshot.observations();
     long limit = observations.cluster().policy().silenceLimit().toNanos();

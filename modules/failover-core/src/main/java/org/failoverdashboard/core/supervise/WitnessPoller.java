@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Probes the standbys of a suspected primary for evidence that it has failed.
  *
  * <p>Polling is fast while the evidence is likely to change: just after a failure, and around the
- * expiry of the silence limit. Otherwise it backs off to the probe interval, because a suspicion
- * can last indefinitely, for example with an untrusted certificate.
+ * expiry of the unresponsive timeout. Otherwise it backs off to the probe interval, because a
+ * suspicion can last indefinitely, for example with an untrusted certificate.
  */
 final class WitnessPoller {
   private static final Duration PROBE_TIMEOUT = Duration.ofMillis(400);
@@ -30,7 +30,10 @@ final class WitnessPoller {
   /** Polling without a delay would slow down the responses and other clusters' promotions. */
   private static final Duration MIN_DELAY = Duration.ofMillis(2);
 
-  /** Before the silence limit no response is proof, and keepalive requests need the connections. */
+  /**
+   * Before the unresponsive timeout no response is proof, and keepalive requests need the
+   * connections.
+   */
   private static final Duration LIMIT_MARGIN = Duration.ofMillis(50);
 
   /** Up to this many suspected clusters share the polling rate of one. */
@@ -112,7 +115,7 @@ final class WitnessPoller {
           && Math.abs(sinceNanos.getAsLong() + limit.toNanos() - now) < FAST_WINDOW.toNanos();
     }
 
-    /** Returns the nanoseconds until the silence limit expires; 0 if it does not apply. */
+    /** Returns the nanoseconds until the unresponsive timeout expires; 0 if it does not apply. */
     long nanosUntilLimit(long now) {
       return meaning == DEAD_AFTER_SILENCE ? sinceNanos.orElse(now) + limit.toNanos() - now : 0;
     }

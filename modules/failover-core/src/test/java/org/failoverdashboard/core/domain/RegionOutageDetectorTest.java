@@ -90,7 +90,7 @@ class RegionOutageDetectorTest {
                 .witnessedAlive(0),
             NO_REASON),
         Arguments.of(
-            "messages within the silence limit are ignored",
+            "messages within the unresponsive timeout are ignored",
             threeRegionFleet().silenceLimit(3_000).loseRegions("eu").witnessedAlive(1),
             NO_REASON),
         Arguments.of(

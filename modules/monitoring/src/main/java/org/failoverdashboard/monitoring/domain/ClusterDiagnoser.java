@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: the result is never {@link Kind#PRIMARY_DEAD} while a responding standby still
  * streams from the primary, or if no standby has responded since the failure, because this instance
  * may be isolated. An unresponsive primary is dead only after no standby has heard from it for the
- * silence limit. The exception is a primary that responds and lacks data: the response shows that
- * this instance is not isolated.
+ * unresponsive timeout. The exception is a primary that responds and lacks data: the response shows
+ * that this instance is not isolated.
  */
 public final class ClusterDiagnoser {
   /**
@@ -238,7 +238,7 @@ public final class ClusterDiagnoser {
 
   /**
    * Standbys may notice a failure slightly later than this instance, so one that is still streaming
-   * is probed again until the silence limit.
+   * is probed again until the unresponsive timeout.
    */
   private static Diagnosis diagnoseRefused(
       ClusterObservations observations,

@@ -146,7 +146,10 @@ public final class NodeMonitor {
     sink.observed(new ProbeResult.Answered(state), sentNanos);
   }
 
-  /** Half the silence limit, so that suspicion precedes confirmation; longer for distant nodes. */
+  /**
+   * Half the unresponsive timeout, so that suspicion precedes confirmation; longer for distant
+   * nodes.
+   */
   private Duration probeTimeout() {
     long halfLimitNanos = policy.silenceLimit().toNanos() / 2;
     long roundTripBudgetNanos = 3 * lastRoundTrip.toNanos();

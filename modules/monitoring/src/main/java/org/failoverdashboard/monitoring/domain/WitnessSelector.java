@@ -113,8 +113,8 @@ public final class WitnessSelector {
 
   /**
    * Returns the standbys that should request a keepalive from the unreachable primary: those that
-   * report streaming but have had no message for half the silence limit. To them, a network failure
-   * looks like an idle primary.
+   * report streaming but have had no message for half the unresponsive timeout. To them, a network
+   * failure looks like an idle primary.
    *
    * <p>If the primary closed its connections, a standby is probed first, because it has probably
    * noticed already.

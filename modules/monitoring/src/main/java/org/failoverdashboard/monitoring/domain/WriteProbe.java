@@ -43,7 +43,7 @@ public final class WriteProbe {
 
     /**
      * Returns the session's wait event from {@code pg_stat_activity}, or {@link
-     * WriteProbe#WAITS_FOR_CLIENT} if the session is gone.
+     * WriteProbe#CLIENT_WAIT_PREFIX} if the session is gone.
      *
      * @throws NodeException if the query fails
      */

@@ -122,8 +122,8 @@ final class ProbeStatement {
   /**
    * Where a session can read the server-wide settings.
    *
-   * @param readOnly the value of {@link ServerSettingsSql#READ_ONLY_SOURCE}
-   * @param commit the value of {@link ServerSettingsSql#COMMIT_SOURCE}
+   * @param readOnly the value of {@link ServerSettingsSql#READ_ONLY_SOURCE_SQL}
+   * @param commit the value of {@link ServerSettingsSql#COMMIT_SOURCE_SQL}
    */
   record Sources(String readOnly, String commit) {
     /** Caches the few dozen variants, because building one costs a third of executing it. */

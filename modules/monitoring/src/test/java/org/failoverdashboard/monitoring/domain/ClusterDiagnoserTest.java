@@ -482,7 +482,7 @@ class ClusterDiagnoserTest {
 
     observationScenario.at(5_501).fails("eu", FailureKind.RESET);
     assertThat(diagnosisKind(observationScenario))
-        .as("beyond the silence limit")
+        .as("beyond the unresponsive timeout")
         .isEqualTo(Kind.PRIMARY_DEAD);
   }
 

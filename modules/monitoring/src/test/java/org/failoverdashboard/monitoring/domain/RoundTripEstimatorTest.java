@@ -92,7 +92,7 @@ final class RoundTripEstimatorTest {
         .isEmpty();
   }
 
-  /** The silence limit is half a second. */
+  /** The unresponsive timeout is half a second. */
   @Test
   void timeoutGrowsWithRoundTripAndDefaultsToOneSecond() {
     assertThat(receiverTimeoutOfUsNode()).isEqualTo(Duration.ofMillis(1_000));

@@ -164,7 +164,7 @@ final class PrimaryQuiescer {
    *
    * @param term the switchover's term
    * @param end the end of its WAL
-   * @param next {@link CommitProbe#NEXT} at that position
+   * @param next {@link CommitProbe#NEXT_XID_SQL} at that position
    * @param successor the standby that has caught up, or null
    */
   private record Quiet(

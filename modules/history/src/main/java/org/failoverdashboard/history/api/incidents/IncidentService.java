@@ -20,7 +20,7 @@ public interface IncidentService {
    * A page of all incidents ever recorded.
    *
    * @param before only incidents older than this one; null from the newest
-   * @param limit at most so many, 1 to {@link EventLog#MAX_PAGE}
+   * @param limit at most so many, 1 to {@link EventLog#MAX_PAGE_SIZE}
    * @throws HistoryUnavailableException when the control database does not answer
    */
   List<Incident> page(@Nullable UUID before, int limit);
@@ -30,7 +30,7 @@ public interface IncidentService {
    *
    * @param clusters their names
    * @param before only incidents older than this one; null from the newest
-   * @param limit at most so many, 1 to {@link EventLog#MAX_PAGE}
+   * @param limit at most so many, 1 to {@link EventLog#MAX_PAGE_SIZE}
    * @throws HistoryUnavailableException when the control database does not answer
    */
   List<Incident> pageOf(Set<String> clusters, @Nullable UUID before, int limit);

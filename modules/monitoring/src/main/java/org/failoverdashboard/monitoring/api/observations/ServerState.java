@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     still override it
  * @param synchronousStandbyNames the setting; empty for asynchronous replication
  * @param synchronousCommit {@code synchronous_commit} for a new session; {@link
- *     ServerSettingsSql#UNREAD} if it cannot be read
+ *     ServerSettingsSql#UNREADABLE_VALUE} if it cannot be read
  * @param replayPaused whether WAL replay is paused
  * @param hasUpstream false on a detached standby, whose {@code primary_conninfo} is empty; true if
  *     that cannot be read

@@ -20,7 +20,7 @@ public enum NodeState {
   REJECTING,
   /** Unreachable from this instance, while standbys still stream from it. */
   UNREACHABLE,
-  /** Refuses or resets connections, or has been unresponsive beyond the silence limit. */
+  /** Refuses or resets connections, or has been unresponsive beyond the unresponsive timeout. */
   DOWN,
   /** The last observation is too old or inconclusive. */
   STALE,
