@@ -1,7 +1,5 @@
 package org.failoverdashboard.failover.internal.hosts;
 
-import static org.failoverdashboard.common.postgres.SqlErrors.unchecked;
-
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,10 +18,8 @@ import javax.sql.DataSource;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.SqlErrors;
-import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.time.Time;
@@ -31,6 +27,7 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.HostAccess;
 import org.failoverdashboard.failover.api.HostAccessService;
 import org.failoverdashboard.failover.internal.commands.CommandRunner;
+import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -56,7 +53,7 @@ public final class HostAccessStore implements HostAccessService {
 
   private final DataSource database;
   private final SecretCipher cipher;
-  private final EventStore events;
+  private final AuditedDatabase audited;
   private final EventEmitter emitter;
   private final Time time;
   private String version = "";
@@ -67,12 +64,12 @@ public final class HostAccessStore implements HostAccessService {
   public HostAccessStore(
       DataSource database,
       SecretCipher cipher,
-      EventStore events,
+      AuditedDatabase audited,
       EventEmitter emitter,
       Time time) {
     this.database = database;
     this.cipher = cipher;
-    this.events = events;
+    this.audited = audited;
     this.emitter = emitter;
     this.time = time;
   }
@@ -124,22 +121,20 @@ public final class HostAccessStore implements HostAccessService {
         return;
       }
       UUID id = node.id().value();
-      Transactions.run(
-          database,
-          connection -> {
-            if (access == null) {
-              Sql.update(connection, "delete from host_access where node_id = ?", id);
-            } else {
-              String hostKeys = String.join("\n", access.hostKeys());
-              Sql.update(connection, SAVE_SQL, id, access.user(), access.port(), hostKeys);
-            }
-            events.append(connection, List.of(event));
-          });
-      emitter.publish(event);
+      audited.commit(connection -> save(connection, id, access), _ -> List.of(event));
       refresh();
     } catch (SQLException failure) {
       throw SqlErrors.translate(failure);
     }
+  }
+
+  private static int save(Connection connection, UUID node, @Nullable HostAccess access)
+      throws SQLException {
+    if (access == null) {
+      return Sql.update(connection, "delete from host_access where node_id = ?", node);
+    }
+    String hostKeys = String.join("\n", access.hostKeys());
+    return Sql.update(connection, SAVE_SQL, node, access.user(), access.port(), hostKeys);
   }
 
   String privateKey() {
@@ -159,8 +154,7 @@ public final class HostAccessStore implements HostAccessService {
   }
 
   private List<String> storedPublicKeys() {
-    return unchecked(
-        () -> Sql.list(database, "select public_key from ssh_key", row -> row.getString(1)));
+    return audited.list("select public_key from ssh_key", row -> row.getString(1));
   }
 
   private void createKey() throws InterruptedException {
@@ -191,13 +185,11 @@ public final class HostAccessStore implements HostAccessService {
       }
       String publicKey = Files.readString(file.resolveSibling("key.pub")).strip();
       byte[] ciphertext = cipher.encrypt(KEY_ID, Files.readString(file));
-      unchecked(() ->
-          Sql.update(
-              database,
-              "insert into ssh_key values (?, ?, ?) on conflict do nothing",
-              KEY_ID,
-              publicKey,
-              ciphertext));
+      audited.update(
+          "insert into ssh_key values (?, ?, ?) on conflict do nothing",
+          KEY_ID,
+          publicKey,
+          ciphertext);
     } catch (IOException failure) {
       throw new UncheckedIOException(
           "Cannot create the SSH key in the temporary directory", failure);

@@ -11,10 +11,8 @@ import javax.sql.DataSource;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
-import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.SqlErrors;
-import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.settings.Setting;
@@ -23,6 +21,7 @@ import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.failover.api.LostRows;
 import org.failoverdashboard.failover.api.LostTransactionReport;
 import org.failoverdashboard.failover.api.LostTransactionService;
+import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.jspecify.annotations.Nullable;
 
 /** Stores lost-transactions reports in the control database, with their rows encrypted. */
@@ -70,7 +69,7 @@ public final class LostTransactionStore implements LostTransactionService {
 
   private final DataSource database;
   private final SecretCipher cipher;
-  private final EventStore events;
+  private final AuditedDatabase audited;
   private final EventEmitter emitter;
   private final Actor instance;
 
@@ -78,12 +77,12 @@ public final class LostTransactionStore implements LostTransactionService {
   public LostTransactionStore(
       DataSource database,
       SecretCipher cipher,
-      EventStore events,
+      AuditedDatabase audited,
       EventEmitter emitter,
       @Setting.Value(Setting.INSTANCE) String instance) {
     this.database = database;
     this.cipher = cipher;
-    this.events = events;
+    this.audited = audited;
     this.emitter = emitter;
     this.instance = Actor.observer(instance);
   }
@@ -153,45 +152,34 @@ public final class LostTransactionStore implements LostTransactionService {
 
   @Override
   public List<LostTransactionReport> reports(UUID incident) {
-    return SqlErrors.unchecked(() -> {
-      boolean lossless = isLossExcluded(incident);
-      return Sql.list(
-          database,
-          REPORTS_SQL,
-          row -> readSummary(row, lossless).report(row.getBoolean(3)),
-          incident);
-    });
+    boolean lossless = SqlErrors.unchecked(() -> isLossExcluded(incident));
+    return audited.list(
+        REPORTS_SQL, row -> readSummary(row, lossless).report(row.getBoolean(3)), incident);
   }
 
   @Override
   public Optional<LostRows> download(UUID incident, String table, Actor actor) {
-    try {
-      boolean lossless = isLossExcluded(incident);
-      Optional<Download> download =
-          Sql.list(
-                  database,
-                  ROWS_SQL,
-                  row -> {
-                    String cluster = row.getString(4);
-                    return readSummary(row, lossless)
-                        .rows(table, cipher.decrypt(incident, row.getBytes(3)))
-                        .map(rows -> new Download(cluster, rows));
-                  },
-                  incident)
-              .stream()
-              .flatMap(Optional::stream)
-              .findFirst();
-      if (download.isPresent()) {
-        auditDownload(incident, download.get(), actor);
-      }
-      return download.map(Download::rows);
-    } catch (SQLException failure) {
-      throw SqlErrors.translate(failure);
-    }
+    boolean lossless = SqlErrors.unchecked(() -> isLossExcluded(incident));
+    Optional<Download> download =
+        audited
+            .list(ROWS_SQL, row -> readDownload(row, incident, table, lossless), incident)
+            .stream()
+            .flatMap(Optional::stream)
+            .findFirst();
+    download.ifPresent(found -> auditDownload(incident, found, actor));
+    return download.map(Download::rows);
+  }
+
+  private Optional<Download> readDownload(
+      ResultSet row, UUID incident, String table, boolean lossless) throws SQLException {
+    String cluster = row.getString(4);
+    return readSummary(row, lossless)
+        .rows(table, cipher.decrypt(incident, row.getBytes(3)))
+        .map(rows -> new Download(cluster, rows));
   }
 
   /** Commits the event first, so that no download goes unrecorded. */
-  private void auditDownload(UUID incident, Download download, Actor actor) throws SQLException {
+  private void auditDownload(UUID incident, Download download, Actor actor) {
     LostRows rows = download.rows();
     String table = String.join(".", rows.database(), rows.schema(), rows.table());
     DomainEvent event =
@@ -202,8 +190,7 @@ public final class LostTransactionStore implements LostTransactionService {
             "downloaded the %s rows of %s"
                 .formatted(rows.lossExcluded() ? "unacknowledged" : "lost", table),
             Map.of("incident", incident.toString(), "table", table, "rows", rows.rows().size()));
-    Transactions.run(database, connection -> events.append(connection, List.of(event)));
-    emitter.publish(event);
+    audited.commit(_ -> event, List::of);
   }
 
   /**

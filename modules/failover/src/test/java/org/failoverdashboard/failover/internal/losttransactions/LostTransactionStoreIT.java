@@ -19,6 +19,7 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.failover.api.LostRowsSql;
 import org.failoverdashboard.failover.api.LostTransactionReport;
+import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.failoverdashboard.fixtures.ControlPostgres;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -117,11 +118,12 @@ class LostTransactionStoreIT {
       DataSource database, List<DomainEvent> auditEvents, List<DomainEvent> emittedEvents) {
     String key =
         Base64.getEncoder().encodeToString("0123456789abcdefghijklmnopqrstuv".getBytes(UTF_8));
+    EventEmitter emitter = new EventEmitter(emittedEvents::add, UUID::randomUUID, new SystemTime());
     return new LostTransactionStore(
         database,
         SecretTools.cipher(key, null),
-        (_, events) -> auditEvents.addAll(events),
-        new EventEmitter(emittedEvents::add, UUID::randomUUID, new SystemTime()),
+        new AuditedDatabase(database, (_, events) -> auditEvents.addAll(events), emitter),
+        emitter,
         "one");
   }
 
