@@ -53,35 +53,20 @@ import org.jspecify.annotations.Nullable;
  * them.
  */
 @SingletonBean
-public final class DefaultRegionMoveService implements RegionMoveService {
+public record DefaultRegionMoveService(
+    Inventory inventory,
+    MonitoringService monitoring,
+    SnapshotFactory snapshotFactory,
+    OperationPreview preview,
+    ManagerClient managerClient,
+    RegionMoveStore store,
+    EventEmitter emitter)
+    implements RegionMoveService {
   /** Previews run concurrently, because an unresponsive Patroni takes seconds. */
   private static final int MAX_CONCURRENT_PREVIEWS = 64;
 
-  private final Inventory inventory;
-  private final MonitoringService monitoring;
-  private final SnapshotFactory snapshotFactory;
-  private final OperationPreview preview;
-  private final ManagerClient managerClient;
-  private final RegionMoveStore store;
-  private final EventEmitter emitter;
-
   @Inject
-  public DefaultRegionMoveService(
-      Inventory inventory,
-      MonitoringService monitoring,
-      SnapshotFactory snapshotFactory,
-      OperationPreview preview,
-      ManagerClient managerClient,
-      RegionMoveStore store,
-      EventEmitter emitter) {
-    this.inventory = inventory;
-    this.monitoring = monitoring;
-    this.snapshotFactory = snapshotFactory;
-    this.preview = preview;
-    this.managerClient = managerClient;
-    this.store = store;
-    this.emitter = emitter;
-  }
+  public DefaultRegionMoveService {}
 
   // ---- requests
 

@@ -42,7 +42,17 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * submitted only once; see {@link OperationParent}.
  */
 @SingletonBean
-public final class RegionMoveExecutor {
+public record RegionMoveExecutor(
+    DefaultRegionMoveService moves,
+    RegionMoveStore store,
+    DefaultOperationService operationService,
+    OperationPreview preview,
+    Inventory inventory,
+    MonitoringService monitoring,
+    SnapshotFactory snapshotFactory,
+    PreflightChecks preflightChecks,
+    SlotCopies slotCopies,
+    Leadership leadership) {
 
   /** Each switchover interrupts writes, and clusters may share hosts. */
   private static final int MAX_CONCURRENCY = 8;
@@ -65,40 +75,8 @@ public final class RegionMoveExecutor {
     Set<NodeId> preparing();
   }
 
-  private final DefaultRegionMoveService moves;
-  private final RegionMoveStore store;
-  private final DefaultOperationService operationService;
-  private final OperationPreview preview;
-  private final Inventory inventory;
-  private final MonitoringService monitoring;
-  private final SnapshotFactory snapshotFactory;
-  private final PreflightChecks preflightChecks;
-  private final SlotCopies slotCopies;
-  private final Leadership leadership;
-
   @Inject
-  public RegionMoveExecutor(
-      DefaultRegionMoveService moves,
-      RegionMoveStore store,
-      DefaultOperationService operationService,
-      OperationPreview preview,
-      Inventory inventory,
-      MonitoringService monitoring,
-      SnapshotFactory snapshotFactory,
-      PreflightChecks preflightChecks,
-      SlotCopies slotCopies,
-      Leadership leadership) {
-    this.moves = moves;
-    this.store = store;
-    this.operationService = operationService;
-    this.preview = preview;
-    this.inventory = inventory;
-    this.monitoring = monitoring;
-    this.snapshotFactory = snapshotFactory;
-    this.preflightChecks = preflightChecks;
-    this.slotCopies = slotCopies;
-    this.leadership = leadership;
-  }
+  public RegionMoveExecutor {}
 
   /**
    * Refreshes the closed regions and, on the leader instance, submits the next switchovers. Called

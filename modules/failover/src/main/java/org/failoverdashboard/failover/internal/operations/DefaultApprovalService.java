@@ -26,26 +26,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: users cannot approve their own request, or a greater loss than they were shown.
  */
 @SingletonBean
-public final class DefaultApprovalService implements ApprovalService {
-  private final OperationService operationService;
-  private final OperationReader reader;
-  private final ApprovalStore store;
-  private final EventEmitter emitter;
-  private final DefaultOperationService.Dispatcher dispatcher;
+public record DefaultApprovalService(
+    OperationService operationService,
+    OperationReader reader,
+    ApprovalStore store,
+    EventEmitter emitter,
+    DefaultOperationService.Dispatcher dispatcher)
+    implements ApprovalService {
 
   @Inject
-  public DefaultApprovalService(
-      OperationService operationService,
-      OperationReader reader,
-      ApprovalStore store,
-      EventEmitter emitter,
-      DefaultOperationService.Dispatcher dispatcher) {
-    this.operationService = operationService;
-    this.reader = reader;
-    this.store = store;
-    this.emitter = emitter;
-    this.dispatcher = dispatcher;
-  }
+  public DefaultApprovalService {}
 
   @Override
   public List<Operation> waiting() {

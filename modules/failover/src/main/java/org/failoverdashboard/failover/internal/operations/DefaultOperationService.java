@@ -27,17 +27,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates and stores requested operations, and reads their results. */
 @SingletonBean
-public final class DefaultOperationService implements OperationService {
+public record DefaultOperationService(
+    Inventory inventory,
+    OperationValidator validator,
+    Preview preview,
+    OperationStore store,
+    OperationReader reader,
+    EventEmitter emitter,
+    Dispatcher dispatcher)
+    implements OperationService {
   /** After every id there will ever be. */
   private static final UUID MAX_UUID = new UUID(-1, -1);
-
-  private final Inventory inventory;
-  private final OperationValidator validator;
-  private final Preview preview;
-  private final OperationStore store;
-  private final OperationReader reader;
-  private final EventEmitter emitter;
-  private final Dispatcher dispatcher;
 
   /** Dispatches pending operations if this instance is the leader. */
   @FunctionalInterface
@@ -52,22 +52,7 @@ public final class DefaultOperationService implements OperationService {
   }
 
   @Inject
-  public DefaultOperationService(
-      Inventory inventory,
-      OperationValidator validator,
-      Preview preview,
-      OperationStore store,
-      OperationReader reader,
-      EventEmitter emitter,
-      Dispatcher dispatcher) {
-    this.inventory = inventory;
-    this.validator = validator;
-    this.preview = preview;
-    this.store = store;
-    this.reader = reader;
-    this.emitter = emitter;
-    this.dispatcher = dispatcher;
-  }
+  public DefaultOperationService {}
 
   @Override
   public Decision dryRun(Request request, Actor actor) {

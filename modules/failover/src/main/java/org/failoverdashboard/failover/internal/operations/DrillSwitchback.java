@@ -22,7 +22,8 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * operation was requested since, and for region drills, which fail back as a whole.
  */
 @SingletonBean
-public final class DrillSwitchback {
+public record DrillSwitchback(
+    AuditedDatabase database, DefaultOperationService operations, Leadership leadership) {
   static final String IS_LATEST =
       """
       not exists (select from operation later
@@ -50,17 +51,8 @@ public final class DrillSwitchback {
   private record Switchback(
       UUID drill, OperationService.Request request, Actor by, Set<String> responsible) {}
 
-  private final AuditedDatabase database;
-  private final DefaultOperationService operations;
-  private final Leadership leadership;
-
   @Inject
-  public DrillSwitchback(
-      AuditedDatabase database, DefaultOperationService operations, Leadership leadership) {
-    this.database = database;
-    this.operations = operations;
-    this.leadership = leadership;
-  }
+  public DrillSwitchback {}
 
   /**
    * Submits the switchovers that are due. Called every second, which retries a rejected one.

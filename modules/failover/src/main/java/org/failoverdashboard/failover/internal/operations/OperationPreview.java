@@ -37,23 +37,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Computes the decision for an operation as a dry run. */
 @SingletonBean
-public final class OperationPreview implements DefaultOperationService.Preview {
-  private final MonitoringService monitoring;
-  private final SnapshotFactory snapshotFactory;
-  private final PreflightChecks preflightChecks;
-  private final ManagerClient managerClient;
+public record OperationPreview(
+    MonitoringService monitoring,
+    SnapshotFactory snapshotFactory,
+    PreflightChecks preflightChecks,
+    ManagerClient managerClient)
+    implements DefaultOperationService.Preview {
 
   @Inject
-  public OperationPreview(
-      MonitoringService monitoring,
-      SnapshotFactory snapshotFactory,
-      PreflightChecks preflightChecks,
-      ManagerClient managerClient) {
-    this.monitoring = monitoring;
-    this.snapshotFactory = snapshotFactory;
-    this.preflightChecks = preflightChecks;
-    this.managerClient = managerClient;
-  }
+  public OperationPreview {}
 
   @Override
   public Decision decide(Cluster cluster, Request request, Checked checked, Actor actor) {
