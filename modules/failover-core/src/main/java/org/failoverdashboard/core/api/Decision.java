@@ -50,4 +50,17 @@ public record Decision(
   public List<OperationBlocker> obstacles() {
     return OperationBlockers.of(this);
   }
+
+  /** Creates a refusal that names no node and no candidates. */
+  public static Decision refusal(
+      String rule, String reason, List<GuardVeto> vetoes, List<InstanceVote> votes) {
+    return new Decision(
+        rule, DecisionOutcome.REFUSE, reason, null, List.of(), null, vetoes, List.of(), votes);
+  }
+
+  /** Returns a copy with another outcome and reason. */
+  public Decision with(DecisionOutcome newOutcome, String newReason) {
+    return new Decision(
+        rule, newOutcome, newReason, subject, candidates, loss, vetoes, lifted, votes);
+  }
 }

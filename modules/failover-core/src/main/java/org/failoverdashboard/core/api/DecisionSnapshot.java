@@ -3,6 +3,7 @@ package org.failoverdashboard.core.api;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.failoverdashboard.core.domain.DecisionFacts;
@@ -33,6 +34,15 @@ public record DecisionSnapshot(
     votes = List.copyOf(votes);
   }
 
+  public Cluster cluster() {
+    return observations.cluster();
+  }
+
+  /** Returns the observations of the published primary. */
+  public Optional<NodeObservations> primary() {
+    return observations.primary();
+  }
+
   /** Returns the decision of the first matching rule in the {@link RuleTable}. */
   public Decision decide() {
     return RuleTable.decide(DecisionFacts.of(this));
@@ -40,58 +50,42 @@ public record DecisionSnapshot(
 
   /** Returns a copy with a manual failover request. */
   public DecisionSnapshot withRequest(ManualFailoverRequest failoverRequest) {
-    return new DecisionSnapshot(
-        observations, diagnosis, votes, circumstances.withRequest(failoverRequest), nowNanos);
+    return with(circumstances.withRequest(failoverRequest));
   }
 
   /** Returns a copy in which exactly the given regions are closed to promotion. */
   public DecisionSnapshot withClosedRegions(Set<String> regions) {
     Cluster cluster = observations.cluster();
     Cluster updatedCluster = cluster.withClosedRegions(regions);
-    return updatedCluster == cluster
-        ? this
-        : new DecisionSnapshot(
-            observations.with(updatedCluster), diagnosis, votes, circumstances, nowNanos);
+    return updatedCluster == cluster ? this : with(observations.with(updatedCluster));
   }
 
   /** Returns a copy with the given mass failure; null for none. */
   public DecisionSnapshot withMassFailure(@Nullable MassFailure massFailure) {
-    return new DecisionSnapshot(
-        observations, diagnosis, votes, circumstances.withMassFailure(massFailure), nowNanos);
+    return with(circumstances.withMassFailure(massFailure));
   }
 
   /** Returns a copy in which this instance is the leader. */
   public DecisionSnapshot ifLeading() {
-    return new DecisionSnapshot(
-        observations, diagnosis, votes, circumstances.ifLeading(), nowNanos);
+    return with(circumstances.ifLeading());
   }
 
   /** Returns a copy in which the cluster is not paused. */
   public DecisionSnapshot ifResumed() {
-    return new DecisionSnapshot(
-        observations.with(observations.cluster().resumed()),
-        diagnosis,
-        votes,
-        circumstances,
-        nowNanos);
+    return with(observations.with(observations.cluster().resumed()));
   }
 
   /** Returns a copy with automatic failover enabled. */
   public DecisionSnapshot ifAutomatic() {
     Cluster cluster = observations.cluster();
-    return new DecisionSnapshot(
+    return with(
         observations.with(
-            cluster.with(cluster.policy().with(PolicyField.AUTOMATIC_FAILOVER, true))),
-        diagnosis,
-        votes,
-        circumstances,
-        nowNanos);
+            cluster.with(cluster.policy().with(PolicyField.AUTOMATIC_FAILOVER, true))));
   }
 
   /** Returns a copy in which the control database is unavailable. */
   public DecisionSnapshot ifControlDatabaseLost() {
-    DecisionContext contextWithoutDatabase = circumstances.ifControlDatabaseLost();
-    return new DecisionSnapshot(observations, diagnosis, votes, contextWithoutDatabase, nowNanos);
+    return with(circumstances.ifControlDatabaseLost());
   }
 
   /** Returns a copy in which the given time has passed. */
@@ -130,6 +124,15 @@ public record DecisionSnapshot(
     return withoutNodes(node -> lostNodes.contains(node.node().id()));
   }
 
+  /** Returns a copy with other observations. The diagnosis is not updated. */
+  public DecisionSnapshot with(ClusterObservations newObservations) {
+    return new DecisionSnapshot(newObservations, diagnosis, votes, circumstances, nowNanos);
+  }
+
+  private DecisionSnapshot with(DecisionContext context) {
+    return new DecisionSnapshot(observations, diagnosis, votes, context, nowNanos);
+  }
+
   private DecisionSnapshot withoutNodes(Predicate<NodeObservations> isLost) {
     ClusterObservations left =
         new ClusterObservations(
@@ -137,7 +140,7 @@ public record DecisionSnapshot(
             observations.nodes().stream()
                 .map(node -> isLost.test(node) ? node.lost(nowNanos) : node)
                 .toList());
-    return new DecisionSnapshot(left, diagnosis, votes, circumstances, nowNanos);
+    return with(left);
   }
 
   private DecisionSnapshot withDeadPrimary(String evidence) {

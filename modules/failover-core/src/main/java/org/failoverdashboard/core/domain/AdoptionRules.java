@@ -145,15 +145,6 @@ public final class AdoptionRules {
 
   private static Decision refuse(
       String rule, String reason, List<GuardVeto> vetoes, DecisionSnapshot snapshot) {
-    return new Decision(
-        rule,
-        DecisionOutcome.REFUSE,
-        reason,
-        null,
-        List.of(),
-        null,
-        vetoes,
-        List.of(),
-        snapshot.votes());
+    return Decision.refusal(rule, reason, vetoes, snapshot.votes());
   }
 }

@@ -38,7 +38,7 @@ public final class CloudNativePgRules {
           snapshot,
           "CloudNativePG replaces a failed primary itself; to force a promotion, use kubectl cnpg promote");
     }
-    String blocker = blocker(snapshot.observations().cluster(), status);
+    String blocker = blocker(snapshot.cluster(), status);
     if (blocker != null) {
       return refuse(snapshot, blocker);
     }
@@ -99,16 +99,7 @@ public final class CloudNativePgRules {
   }
 
   private static Decision refuse(DecisionSnapshot snapshot, String reason) {
-    return new Decision(
-        RULE,
-        DecisionOutcome.REFUSE,
-        reason,
-        null,
-        List.of(),
-        null,
-        List.of(),
-        List.of(),
-        snapshot.votes());
+    return Decision.refusal(RULE, reason, List.of(), snapshot.votes());
   }
 
   /** Returns why the operators could not complete a token handover between two clusters. */

@@ -36,7 +36,7 @@ public final class CommitAloneRules {
         SwitchoverGuard.vetoes(snapshot).stream()
             .filter(veto -> GUARDS.contains(veto.guard()))
             .toList();
-    NodeObservations primary = snapshot.observations().primary().orElse(null);
+    NodeObservations primary = snapshot.primary().orElse(null);
     if (!vetoes.isEmpty()) {
       String reasons = vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));
       return decision(

@@ -83,7 +83,6 @@ public record DecisionFacts(
    */
   public static Optional<PreFailoverTopology> electorate(DecisionSnapshot snapshot) {
     return snapshot
-        .observations()
         .primary()
         .map(primary ->
             primary
@@ -96,13 +95,13 @@ public record DecisionFacts(
   private static PreFailoverTopology observedTopology(
       DecisionSnapshot snapshot, NodeId primary, ServerState state) {
     return new PreFailoverTopology(
-        snapshot.observations().cluster(),
+        snapshot.cluster(),
         primary,
         state.systemIdentifier(),
         state.position(),
         state.timeline(),
         ManagedQuorumRules.guaranteedConfig(
-            snapshot.observations().cluster(), state, commitConfig(snapshot, state)),
+            snapshot.cluster(), state, commitConfig(snapshot, state)),
         mayLive(snapshot.observations(), snapshot.diagnosis()),
         snapshot.circumstances().order());
   }
@@ -124,7 +123,7 @@ public record DecisionFacts(
       DecisionSnapshot snapshot, NodeId primary) {
     List<StandbyPosition> positions = standbyPositions(snapshot);
     return new PreFailoverTopology(
-        snapshot.observations().cluster(),
+        snapshot.cluster(),
         primary,
         systemIdentifier(snapshot),
         positions.stream().map(StandbyPosition::position).max(naturalOrder()).orElse(Lsn.ZERO),
@@ -172,7 +171,7 @@ public record DecisionFacts(
   }
 
   Cluster cluster() {
-    return snapshot.observations().cluster();
+    return snapshot.cluster();
   }
 
   DecisionContext context() {
@@ -282,7 +281,6 @@ public record DecisionFacts(
   /** The timeline on which the published primary was last seen; 0 when it never was. */
   int publishedTimeline() {
     return snapshot
-        .observations()
         .primary()
         .flatMap(NodeObservations::lastKnown)
         .map(ServerState::timeline)
@@ -302,7 +300,7 @@ public record DecisionFacts(
   private static boolean acceptsWrites(DecisionSnapshot snapshot, NodeObservations node) {
     boolean dead =
         snapshot.diagnosis().kind() == Diagnosis.Kind.PRIMARY_DEAD
-            && node.node().id().equals(snapshot.observations().cluster().primary());
+            && node.node().id().equals(snapshot.cluster().primary());
     return node.acceptsWrites() && !dead;
   }
 
@@ -339,7 +337,6 @@ public record DecisionFacts(
 
   private static String systemIdentifier(DecisionSnapshot snapshot) {
     return snapshot
-        .observations()
         .primary()
         .flatMap(NodeObservations::lastKnown)
         .map(ServerState::systemIdentifier)

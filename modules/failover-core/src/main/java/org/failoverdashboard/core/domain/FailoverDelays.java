@@ -34,7 +34,6 @@ final class FailoverDelays {
 
   private static Optional<NodeObservations> failedPrimary(DecisionSnapshot snapshot) {
     return snapshot
-        .observations()
         .primary()
         .filter(primary ->
             snapshot.diagnosis().kind() == Diagnosis.Kind.PRIMARY_DEAD
@@ -42,6 +41,6 @@ final class FailoverDelays {
   }
 
   private static Policy policy(DecisionSnapshot snapshot) {
-    return snapshot.observations().cluster().policy();
+    return snapshot.cluster().policy();
   }
 }

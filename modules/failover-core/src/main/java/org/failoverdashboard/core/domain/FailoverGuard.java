@@ -48,7 +48,7 @@ public enum FailoverGuard {
   PRIMARY_NEVER_SEEN(
       "fail over manually and accept possible data loss",
       snapshot ->
-          snapshot.observations().primary().flatMap(NodeObservations::lastKnown).isEmpty()
+          snapshot.primary().flatMap(NodeObservations::lastKnown).isEmpty()
               ? unknownPrimaryReason(snapshot)
               : null),
 
@@ -184,7 +184,7 @@ public enum FailoverGuard {
 
   /** The primary, while it is in maintenance. */
   static Optional<Node> primaryInMaintenance(DecisionSnapshot snapshot) {
-    return snapshot.observations().primary().map(NodeObservations::node).filter(Node::maintenance);
+    return snapshot.primary().map(NodeObservations::node).filter(Node::maintenance);
   }
 
   private static String unknownPrimaryReason(DecisionSnapshot snapshot) {
@@ -214,7 +214,7 @@ public enum FailoverGuard {
   }
 
   private static Cluster cluster(DecisionSnapshot snapshot) {
-    return snapshot.observations().cluster();
+    return snapshot.cluster();
   }
 
   private static Policy policy(DecisionSnapshot snapshot) {

@@ -65,7 +65,7 @@ public final class PatroniRules {
       String reasons = vetoes.stream().map(GuardVeto::reason).collect(joining("; "));
       return decision(snapshot, "vetoed", DecisionOutcome.REFUSE, reasons, null, vetoes);
     }
-    Cluster cluster = snapshot.observations().cluster();
+    Cluster cluster = snapshot.cluster();
     Node targetNode = Optional.ofNullable(target).flatMap(cluster::node).orElse(null);
     if (targetNode == null
         && requestedOutcome == DecisionOutcome.SWITCH_OVER
@@ -98,7 +98,7 @@ public final class PatroniRules {
             : checkSwitchover(targetNode, status);
     NodeId targetId = targetNode == null ? null : targetNode.id();
     return refusal
-        .or(() -> checkLeader(snapshot.observations().cluster(), status))
+        .or(() -> checkLeader(snapshot.cluster(), status))
         .or(() -> checkTarget(targetNode, status))
         .map(it ->
             decision(snapshot, it.rule(), DecisionOutcome.REFUSE, it.reason(), null, List.of()))
@@ -175,21 +175,12 @@ public final class PatroniRules {
 
   /** Returns a copy of the decision with Patroni's result. */
   public static Decision withResult(Decision decision, DecisionOutcome outcome, String message) {
-    return new Decision(
-        decision.rule(),
-        outcome,
-        message,
-        decision.subject(),
-        decision.candidates(),
-        decision.loss(),
-        decision.vetoes(),
-        decision.lifted(),
-        decision.votes());
+    return decision.with(outcome, message);
   }
 
   private static Optional<Refusal> checkFailover(
       DecisionSnapshot snapshot, @Nullable Node targetNode, ManagerStatus status) {
-    if (snapshot.observations().primary().filter(NodeObservations::acceptsWrites).isPresent()) {
+    if (snapshot.primary().filter(NodeObservations::acceptsWrites).isPresent()) {
       return Optional.of(
           new Refusal(
               "takes-writes", "the primary accepts writes; use a switchover, which loses no data"));

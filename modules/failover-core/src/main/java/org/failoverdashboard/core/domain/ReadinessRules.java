@@ -32,16 +32,8 @@ public final class ReadinessRules {
     List<GuardVeto> vetoes = vetoes(readiness);
     return decision.outcome() == DecisionOutcome.FAIL_OVER && !vetoes.isEmpty()
         ? refuse(decision, "not-ready", joinReasons(vetoes), decision.candidates(), vetoes)
-        : new Decision(
-            decision.rule(),
-            decision.outcome(),
-            decision.reason() + describeAftermath(decision, readiness),
-            decision.subject(),
-            decision.candidates(),
-            decision.loss(),
-            decision.vetoes(),
-            decision.lifted(),
-            decision.votes());
+        : decision.with(
+            decision.outcome(), decision.reason() + describeAftermath(decision, readiness));
   }
 
   /**
@@ -55,17 +47,13 @@ public final class ReadinessRules {
             node -> readiness.standbyBlocker(node, Severity::forbidsFailover).isPresent());
     DecisionSnapshot detachableSnapshot =
         snapshot.without(standbyIds(snapshot, node -> !readiness.canBeDetached(node)));
-    Cluster cluster = detachableSnapshot.observations().cluster();
+    Cluster cluster = detachableSnapshot.cluster();
     DecisionFacts facts =
         DecisionFacts.of(
-            new DecisionSnapshot(
+            detachableSnapshot.with(
                 detachableSnapshot
                     .observations()
-                    .with(withPromotionDisabled(cluster, blockedNodes)),
-                detachableSnapshot.diagnosis(),
-                detachableSnapshot.votes(),
-                detachableSnapshot.circumstances(),
-                detachableSnapshot.nowNanos()));
+                    .with(withPromotionDisabled(cluster, blockedNodes))));
     List<PromotionCandidate> candidates =
         facts.candidates().stream()
             .map(it ->
@@ -156,11 +144,10 @@ public final class ReadinessRules {
       case PRIMARY_DEAD, NO_PRIMARY -> true;
       case PRIMARY_SUSPECTED ->
           snapshot
-              .observations()
               .primary()
               .filter(primary ->
                   snapshot.nowNanos() - primary.unusableSince().orElse(snapshot.nowNanos())
-                      >= snapshot.observations().cluster().policy().silenceLimit().toNanos())
+                      >= snapshot.cluster().policy().silenceLimit().toNanos())
               .isPresent();
       case HEALTHY,
           DEGRADED,

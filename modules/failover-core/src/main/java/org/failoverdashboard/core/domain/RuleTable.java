@@ -415,7 +415,6 @@ public final class RuleTable {
   private static Optional<NodeObservations> quiescedPrimary(DecisionFacts facts) {
     return facts
         .snapshot()
-        .observations()
         .primary()
         .filter(primary -> !primary.node().maintenance() && !facts.cluster().paused())
         .filter(primary -> primary.current().filter(FencingStandbyNames::isQuiesced).isPresent());

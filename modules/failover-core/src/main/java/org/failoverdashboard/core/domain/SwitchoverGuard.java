@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The safety checks that can block a switchover, whatever its target. */
 enum SwitchoverGuard {
-  PAUSED(
-      "resume the cluster",
-      snapshot -> FailoverGuard.pauseReason(snapshot.observations().cluster())),
+  PAUSED("resume the cluster", snapshot -> FailoverGuard.pauseReason(snapshot.cluster())),
 
   FAILOVER_RUNNING(
       "wait until it has finished",

@@ -58,7 +58,7 @@ public final class SwitchoverRules {
       Readiness readiness,
       Collection<String> overrides) {
     List<GuardVeto> vetoes = vetoes(snapshot, readiness);
-    if (!snapshot.observations().cluster().policy().drillsAllowed()) {
+    if (!snapshot.cluster().policy().drillsAllowed()) {
       vetoes.add(
           new GuardVeto(
               "drills-not-allowed",
@@ -128,7 +128,7 @@ public final class SwitchoverRules {
           snapshot);
     }
     Readiness relevantReadiness =
-        snapshot.observations().cluster().policy().preserveLogicalSlots()
+        snapshot.cluster().policy().preserveLogicalSlots()
             ? readiness.without("logical-slot-stays")
             : readiness;
     return new Decision(

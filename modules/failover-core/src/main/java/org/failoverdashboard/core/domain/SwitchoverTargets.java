@@ -58,7 +58,7 @@ public final class SwitchoverTargets {
       @Nullable NodeId requestedTarget,
       Readiness readiness,
       boolean primaryRejoins) {
-    Policy policy = snapshot.observations().cluster().policy();
+    Policy policy = snapshot.cluster().policy();
     return DecisionFacts.of(snapshot).candidates().stream()
         .map(candidate -> applyClosedRegionRule(candidate, requestedTarget))
         .map(candidate -> applyBlockerChecks(snapshot, candidate, primaryRejoins))
@@ -140,7 +140,7 @@ public final class SwitchoverTargets {
 
   private static @Nullable String lagBlocker(DecisionSnapshot snapshot, NodeObservations target) {
     long lagBytes =
-        currentState(snapshot.observations().primary())
+        currentState(snapshot.primary())
             .flatMap(primary ->
                 currentState(Optional.of(target))
                     .map(targetState -> primary.position().bytesAheadOf(targetState.position())))

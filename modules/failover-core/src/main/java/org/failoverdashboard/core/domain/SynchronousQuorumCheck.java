@@ -119,7 +119,7 @@ public final class SynchronousQuorumCheck {
     if (state == null) {
       return Optional.empty();
     }
-    if (snapshot.observations().cluster().policy().continuesWithoutStandby()
+    if (snapshot.cluster().policy().continuesWithoutStandby()
         && ManagedStandbyNames.isManaged(
             FencingStandbyNames.withoutFence(state.synchronousStandbyNames()))) {
       return Optional.empty();
@@ -128,7 +128,7 @@ public final class SynchronousQuorumCheck {
     SynchronousStandbys synchronous =
         SynchronousStandbys.of(
             new PreFailoverTopology(
-                snapshot.observations().cluster(),
+                snapshot.cluster(),
                 leader,
                 state.position(),
                 state.timeline(),

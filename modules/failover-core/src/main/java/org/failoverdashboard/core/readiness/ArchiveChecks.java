@@ -51,8 +51,7 @@ final class ArchiveChecks {
                               ? "does not archive WAL"
                               : "no longer has this WAL"),
               "The WAL archive may lack {name}, and {node} {value}. Earlier backups may not be recoverable past the promotion.",
-              "Check that archiving works, take a new full backup and dismiss the gap. Rejoining the former primary can also close it.",
-              null),
+              "Check that archiving works, take a new full backup and dismiss the gap. Rejoining the former primary can also close it."),
           new ReadinessCheck(
               "archive-gap",
               WORTH_KNOWING,
@@ -69,8 +68,7 @@ final class ArchiveChecks {
       ReadinessContext context,
       Function<ArchiveGap, Optional<ArchiveGap>> selector,
       Function<ArchiveGap, String> value) {
-    Optional<Node> primary =
-        context.snapshot().observations().primary().map(NodeObservations::node);
+    Optional<Node> primary = context.snapshot().primary().map(NodeObservations::node);
     return context.equipment().archiveGaps().stream()
         .flatMap(gap -> selector.apply(gap).stream())
         .map(gap -> new Hit(primary, gap.files(), value.apply(gap)));

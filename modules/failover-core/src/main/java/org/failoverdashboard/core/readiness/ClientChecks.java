@@ -82,8 +82,7 @@ final class ClientChecks {
                           new ReadinessCheck.Hit(
                               context.cluster().node(problem.subject()), "", problem.detail())),
               "{node} is unknown to the load balancer at {value}, whose clients cannot write while it is the primary.",
-              "Add a server line for {node} and reload the load balancer. The Clients tab of the cluster page has the HAProxy section.",
-              null));
+              "Add a server line for {node} and reload the load balancer. The Clients tab of the cluster page has the HAProxy section."));
 
   private ClientChecks() {}
 
@@ -104,7 +103,6 @@ final class ClientChecks {
                 .map(
                     problem -> ReadinessCheck.Hit.clusterWide(problem.subject(), problem.detail())),
         consequence,
-        remedy,
-        null);
+        remedy);
   }
 }

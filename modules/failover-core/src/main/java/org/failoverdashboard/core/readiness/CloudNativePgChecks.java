@@ -20,8 +20,7 @@ final class CloudNativePgChecks {
               "the cluster names a CloudNativePG resource",
               context -> managerStatus(context).map(_ -> Hit.clusterWide("", "")),
               "CloudNativePG handles failover for this cluster, and switchovers requested here are forwarded to it.",
-              "No action is needed.",
-              null),
+              "No action is needed."),
           new ReadinessCheck(
               "cloudnativepg-undeclared",
               WORTH_KNOWING,
@@ -34,8 +33,7 @@ final class CloudNativePgChecks {
                           fact -> fact.name().equals(FailoverManager.CLOUDNATIVEPG.displayName()))
                       .map(_ -> Hit.clusterWide(context.cluster().name(), "")),
               "A switchover cannot be requested here because the CloudNativePG resource is not configured.",
-              "Set the cloudnativepg field of {name} in the inventory. See docs/operations/cloudnativepg.md.",
-              null),
+              "Set the cloudnativepg field of {name} in the inventory. See docs/operations/cloudnativepg.md."),
           new ReadinessCheck(
               "cloudnativepg-unavailable",
               FORBIDS_SWITCHOVER,
@@ -45,8 +43,7 @@ final class CloudNativePgChecks {
                       .flatMap(it -> Stream.ofNullable(it.silence()))
                       .map(reason -> Hit.clusterWide("", reason)),
               "The CloudNativePG resource is unavailable, so a switchover cannot be requested here.",
-              "Check the Kubernetes connection and its permissions. Error: {value}.",
-              null),
+              "Check the Kubernetes connection and its permissions. Error: {value}."),
           new ReadinessCheck(
               "cloudnativepg-paused",
               FORBIDS_FAILOVER,
@@ -56,8 +53,7 @@ final class CloudNativePgChecks {
                       .filter(ManagerStatus::paused)
                       .map(_ -> Hit.clusterWide("", "")),
               "CloudNativePG does not reconcile this cluster and will not replace a failed primary.",
-              "After the maintenance, remove the annotation cnpg.io/reconciliationLoop.",
-              null));
+              "After the maintenance, remove the annotation cnpg.io/reconciliationLoop."));
 
   private CloudNativePgChecks() {}
 

@@ -8,7 +8,6 @@ import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /**
  * Evaluates a standby's pg_hba.conf for the current replication and client addresses. The first
@@ -24,8 +23,7 @@ final class HbaRules {
   /** Finds candidates that would reject another standby. */
   static Stream<Hit> findRejectedStandbys(ReadinessContext context) {
     return context
-        .standbys()
-        .filter(leader -> leader.node().promotion() == Promotion.ALLOWED)
+        .promotionAllowedStandbys()
         .flatMap(leader ->
             context
                 .standbys()
@@ -57,14 +55,13 @@ final class HbaRules {
    */
   static Stream<Hit> findRejectedClients(ReadinessContext context) {
     List<String> clients =
-        context.primary().stream()
-            .flatMap(it -> it.all(Kind.CLIENT))
+        context
+            .primaryFacts(Kind.CLIENT)
             .map(Fact::name)
             .filter(from -> !CidrRange.isLoopback(from))
             .toList();
     return context
-        .standbys()
-        .filter(standby -> standby.node().promotion() == Promotion.ALLOWED)
+        .promotionAllowedStandbys()
         .flatMap(standby -> {
           List<Fact> rules = standby.all(Kind.CLIENT_RULE).toList();
           List<String> rejectedClients =

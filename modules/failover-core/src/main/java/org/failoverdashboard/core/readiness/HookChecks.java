@@ -17,8 +17,7 @@ final class HookChecks {
                   context.snapshot().circumstances().hookStatus().problems().stream()
                       .map(problem -> ReadinessCheck.Hit.clusterWide(problem, "")),
               "A configured command failed: {name}.",
-              "Run the command on this instance's host and fix the error. Complete the work of a failed hook manually.",
-              null),
+              "Run the command on this instance's host and fix the error. Complete the work of a failed hook manually."),
           new ReadinessCheck(
               "fence-untested",
               Finding.Severity.WORTH_KNOWING,
@@ -32,8 +31,7 @@ final class HookChecks {
                               && !context.acts().isMonitorOnly())
                       .map(_ -> ReadinessCheck.Hit.clusterWide("", "")),
               "The fence command is not tested, so an error would appear only during a failover.",
-              "Set FAILOVER_FENCE_TEST_COMMAND to a command without effect, such as a power status query.",
-              null));
+              "Set FAILOVER_FENCE_TEST_COMMAND to a command without effect, such as a power status query."));
 
   private HookChecks() {}
 }

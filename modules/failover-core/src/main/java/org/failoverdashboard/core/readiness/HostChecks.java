@@ -24,64 +24,56 @@ final class HostChecks {
               failedHostChecks(Subject.ACCESS),
               "{node} cannot be rejoined, restarted or rebuilt, because the SSH login fails: {value}.",
               RUN_SETUP_REMEDY
-                  + " to install the key and record the host key. Check that sshd admits the PostgreSQL user from every instance.",
-              null),
+                  + " to install the key and record the host key. Check that sshd admits the PostgreSQL user from every instance."),
           new ReadinessCheck(
               "host-script",
               LONG_WAY_BACK,
               "the host script is missing, or does not find the server",
               failedHostChecks(Subject.SCRIPT),
               "{node} cannot be rejoined, restarted or rebuilt, because the host script fails: {value}.",
-              RUN_SETUP_REMEDY + " to install the script and its settings.",
-              null),
+              RUN_SETUP_REMEDY + " to install the script and its settings."),
           new ReadinessCheck(
               "host-sudo",
               LONG_WAY_BACK,
               "systemd manages the server, and the sudo rule is missing",
               failedHostChecks(Subject.SUDO),
               "{node} would run outside systemd after a rejoin or restart: {value}.",
-              RUN_SETUP_REMEDY + " to install the sudo rule.",
-              null),
+              RUN_SETUP_REMEDY + " to install the sudo rule."),
           new ReadinessCheck(
               "replication-login",
               LONG_WAY_BACK,
               "a replication login from one node to another fails",
               failedHostChecks(Subject.REPLICATION_LOGIN, Subject.STREAMING_LOGIN),
               "{node} cannot log in to {name} for replication: {value}.",
-              RUN_SETUP_REMEDY + ", or correct .pgpass on {node} and pg_hba.conf on {name}.",
-              null),
+              RUN_SETUP_REMEDY + ", or correct .pgpass on {node} and pg_hba.conf on {name}."),
           new ReadinessCheck(
               "rewind-login",
               LONG_WAY_BACK,
               "the rewind user cannot log in to another node, or cannot read its files",
               failedHostChecks(Subject.REWIND_LOGIN),
               "{node} would need a full copy, because pg_rewind cannot use {name}: {value}.",
-              RUN_SETUP_REMEDY + ", or correct .pgpass on {node} and pg_hba.conf on {name}.",
-              null),
+              RUN_SETUP_REMEDY + ", or correct .pgpass on {node} and pg_hba.conf on {name}."),
           new ReadinessCheck(
               "standbys-cannot-follow",
               HOLDS_WRITES_UP,
               "replication is synchronous, and too few standbys can log in to a promotable one",
               HostChecks::findCandidatesWithoutFollowers,
               "After a failover to {name}, commits would block, because {value} cannot log in there for replication.",
-              RUN_SETUP_REMEDY + ", or fix the replication-login findings.",
-              null),
+              RUN_SETUP_REMEDY + ", or fix the replication-login findings."),
           new ReadinessCheck(
               "host-script-outdated",
               WORTH_KNOWING,
               "the host script is not that of this version",
               failedHostChecks(Subject.SCRIPT_VERSION),
               "{node} has another version of the host script.",
-              RUN_SETUP_REMEDY + " with the same version as the server.",
-              null),
+              RUN_SETUP_REMEDY + " with the same version as the server."),
           new ReadinessCheck(
               "host-space",
               WORTH_KNOWING,
               "a data, WAL or tablespace disk has under 1 GB free, or no room for a full copy",
               failedHostChecks(Subject.SPACE),
               "{node} is short of disk space: {value}.",
-              "Free or add disk space. A rewind needs no room for a second copy.",
-              null));
+              "Free or add disk space. A rewind needs no room for a second copy."));
 
   private HostChecks() {}
 

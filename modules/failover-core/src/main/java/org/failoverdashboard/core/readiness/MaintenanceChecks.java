@@ -2,9 +2,11 @@ package org.failoverdashboard.core.readiness;
 
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD_SQL;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.checkEachStandby;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOn;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOnAllServers;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOnPrimary;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOnStandbys;
 
 import java.util.List;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
@@ -20,11 +22,7 @@ final class MaintenanceChecks {
               "archive-first",
               WORTH_KNOWING,
               "a standby has a restore_command",
-              context ->
-                  context
-                      .standbys()
-                      .filter(standby -> standby.setting("restore_command").equals("true"))
-                      .map(standby -> Hit.onServer(standby, "", "")),
+              hitsOnStandbys(standby -> standby.setting("restore_command").equals("true")),
               "{node} runs restore_command about six times during promotion, so a slow"
                   + " archive delays a failover and can make a switchover roll back.",
               "Measure how long restore_command takes for a missing file. If it takes"
@@ -48,7 +46,7 @@ final class MaintenanceChecks {
               "xmin-slot",
               WORTH_KNOWING,
               "an unused slot on a standby holds back VACUUM",
-              context -> context.standbys().flatMap(standby -> hitsOn(standby, Kind.XMIN_SLOT)),
+              checkEachStandby((_, standby) -> hitsOn(standby, Kind.XMIN_SLOT)),
               "The unused slot {name} on {node} holds back VACUUM on the primary, which"
                   + " causes table bloat.",
               "Restart the standby that uses the slot. Drop the slot only if it is no"
@@ -70,33 +68,24 @@ final class MaintenanceChecks {
               "logical-slot-stays",
               WORTH_KNOWING,
               "the primary has a logical slot that a standby does not have ready",
-              context ->
-                  context
-                      .standbys()
-                      .flatMap(
-                          standby -> StandbyFindings.findMissingLogicalSlots(context, standby)),
+              checkEachStandby(
+                  (context, standby) -> StandbyFindings.findMissingLogicalSlots(context, standby)),
               "{node} lacks the logical slots {name}: after a failover, or a switchover without"
                   + " preserve_logical_slots, their consumers would stop or miss rows.",
               "On PostgreSQL 17 or later, set failover = true on the slot. On the"
                   + " standby, set sync_replication_slots, hot_standby_feedback,"
                   + " primary_slot_name and a dbname in primary_conninfo. On older versions,"
                   + " use pg_failover_slots or recreate the slots on the new primary before"
-                  + " clients write.",
-              null),
+                  + " clients write."),
           new ReadinessCheck(
               "slot-sync-waits",
               WORTH_KNOWING,
               "a standby on 17.0 to 17.9 or 18.0 to 18.3 has sync_replication_slots on,"
                   + " and the Failover Dashboard role is not a superuser",
-              context ->
-                  context
-                      .standbys()
-                      .filter(MaintenanceChecks::waitsForSlotSync)
-                      .map(standby -> Hit.onServer(standby, "", "")),
+              hitsOnStandbys(MaintenanceChecks::waitsForSlotSync),
               "{node} could take up to 15 minutes to promote if the primary hangs,"
                   + " because Failover Dashboard cannot terminate its slot sync worker.",
-              "Update to 17.10 or 18.4, or make the Failover Dashboard role a superuser.",
-              null),
+              "Update to 17.10 or 18.4, or make the Failover Dashboard role a superuser."),
           new ReadinessCheck(
               "other-locales",
               WORTH_KNOWING,
@@ -106,15 +95,14 @@ final class MaintenanceChecks {
                   + " the sort orders differ, as across version 2.28, indexes can miss rows"
                   + " and allow duplicates after promotion.",
               "Run the same operating system release on all nodes, or REINDEX each"
-                  + " database after the switchover, before clients write.",
-              null),
+                  + " database after the switchover, before clients write."),
           new ReadinessCheck(
               "unlogged-tables",
               WORTH_KNOWING,
               "the primary has unlogged tables, which are not replicated",
               context ->
-                  context.primary().stream()
-                      .flatMap(primary -> primary.all(Kind.UNLOGGED))
+                  context
+                      .primaryFacts(Kind.UNLOGGED)
                       .flatMap(fact ->
                           context
                               .standbys()
@@ -147,8 +135,8 @@ final class MaintenanceChecks {
               WORTH_KNOWING,
               "a monitoring or replication password expires within 30 days",
               context ->
-                  context.primary().stream()
-                      .flatMap(primary -> primary.all(Kind.PASSWORD_END))
+                  context
+                      .primaryFacts(Kind.PASSWORD_END)
                       .map(role -> Hit.clusterWide(role.name(), role.value())),
               "The password of {name} expires on {value}, after which monitoring or"
                   + " replication connections using it will fail.",

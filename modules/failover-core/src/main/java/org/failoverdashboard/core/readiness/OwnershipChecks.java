@@ -5,6 +5,7 @@ import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_FAILOVER;
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_SWITCHOVER;
 import static org.failoverdashboard.core.api.Finding.Severity.LONG_WAY_BACK;
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.clusterWideIf;
 
 import java.util.List;
 import java.util.Optional;
@@ -29,16 +30,12 @@ final class OwnershipChecks {
               MONITOR_ONLY_ID,
               FORBIDS_BOTH,
               "the role may not promote or repoint any server",
-              context ->
-                  context.acts().lacksPrivileges()
-                      ? Stream.of(Hit.clusterWide("", ""))
-                      : Stream.empty(),
+              clusterWideIf(context -> context.acts().lacksPrivileges()),
               "This cluster is monitored only: Failover Dashboard has no privileges to"
                   + " change it.",
               "No action is needed if another system handles failover, as on a managed"
                   + " service. Otherwise grant failover_act from docs/roles.sql to the"
-                  + " Failover Dashboard role.",
-              null),
+                  + " Failover Dashboard role."),
           new ReadinessCheck(
               MANAGED_ELSEWHERE_ID,
               FORBIDS_BOTH,
@@ -53,8 +50,7 @@ final class OwnershipChecks {
               "This cluster is monitored only, because it is managed by {name} and two"
                   + " failover managers can cause data loss.",
               "Keep using {value}, or stop that manager on every node. Failover"
-                  + " Dashboard takes over about 30 seconds after it stops.",
-              null),
+                  + " Dashboard takes over about 30 seconds after it stops."),
           new ReadinessCheck(
               PATRONI_ID,
               FORBIDS_FAILOVER,
@@ -63,8 +59,7 @@ final class OwnershipChecks {
               "Patroni handles failover for this cluster, and operations requested here"
                   + " are forwarded to it.",
               "No action is needed. If you have removed Patroni, clear the cluster's"
-                  + " patroni field so that Failover Dashboard takes over.",
-              null),
+                  + " patroni field so that Failover Dashboard takes over."),
           new ReadinessCheck(
               "patroni-undeclared",
               WORTH_KNOWING,
@@ -78,8 +73,7 @@ final class OwnershipChecks {
               "A switchover cannot be requested here because the Patroni REST API"
                   + " address is not configured.",
               "Set this for {name} in the inventory: patroni: https://{host}:8008. Keep"
-                  + " {host} as a literal placeholder. See docs/operations/clusters.md.",
-              null),
+                  + " {host} as a literal placeholder. See docs/operations/clusters.md."),
           new ReadinessCheck(
               "patroni-silent",
               FORBIDS_SWITCHOVER,
@@ -91,8 +85,7 @@ final class OwnershipChecks {
               "Patroni is not responding, so operations cannot be requested here and"
                   + " automatic failover may not work.",
               "Check that Patroni is running and that the cluster's patroni field is"
-                  + " correct. Error: {value}.",
-              null),
+                  + " correct. Error: {value}."),
           new ReadinessCheck(
               "patroni-denied",
               FORBIDS_SWITCHOVER,
@@ -102,8 +95,7 @@ final class OwnershipChecks {
                       .flatMap(it -> Stream.ofNullable(it.denial()))
                       .map(reason -> Hit.clusterWide("", reason)),
               "Patroni denies access, so a switchover, failover or pause cannot be requested here.",
-              "Correct the access settings. Error: {value}.",
-              null),
+              "Correct the access settings. Error: {value}."),
           new ReadinessCheck(
               "patroni-paused",
               FORBIDS_FAILOVER,
@@ -113,8 +105,7 @@ final class OwnershipChecks {
                       .filter(ManagerStatus::paused)
                       .map(it -> Hit.clusterWide("", "")),
               "Patroni is paused and will not replace a failed primary.",
-              "After the maintenance, resume the cluster here or with patronictl resume.",
-              null),
+              "After the maintenance, resume the cluster here or with patronictl resume."),
           new ReadinessCheck(
               "patroni-not-paused",
               FORBIDS_FAILOVER,
@@ -126,8 +117,7 @@ final class OwnershipChecks {
                       .map(it -> Hit.clusterWide("", "")),
               "This cluster is paused here but not in Patroni, so Patroni can still"
                   + " fail it over.",
-              "Pause the cluster here again, which also pauses Patroni, or resume it.",
-              null),
+              "Pause the cluster here again, which also pauses Patroni, or resume it."),
           new ReadinessCheck(
               "patroni-member",
               LONG_WAY_BACK,
@@ -135,16 +125,14 @@ final class OwnershipChecks {
               context -> findMembers(context, it -> !it.healthy()),
               "{node} is unavailable: its Patroni state is {value}.",
               "Check the Patroni log on that host. Use patronictl reinit to rebuild a"
-                  + " standby.",
-              null),
+                  + " standby."),
           new ReadinessCheck(
               "patroni-restart",
               WORTH_KNOWING,
               "Patroni says that a server has a restart pending",
               context -> findMembers(context, Member::pendingRestart),
               "{node} has setting changes that require a restart.",
-              "Schedule a restart, standbys first: patronictl restart --pending.",
-              null),
+              "Schedule a restart, standbys first: patronictl restart --pending."),
           new ReadinessCheck(
               "pgpool",
               WORTH_KNOWING,
@@ -157,8 +145,7 @@ final class OwnershipChecks {
               "Pgpool-II may also promote a standby, which can cause split brain: the"
                   + " cluster has {name}.",
               "Leave failover_command and follow_primary_command empty in pgpool.conf, or"
-                  + " grant Failover Dashboard only failover_watch.",
-              null),
+                  + " grant Failover Dashboard only failover_watch."),
           new ReadinessCheck(
               OWNED_ELSEWHERE_ID,
               FORBIDS_BOTH,
@@ -175,20 +162,15 @@ final class OwnershipChecks {
                   + " Dashboard manages it: {name}.",
               "No action is needed if this is a test installation. To manage the"
                   + " cluster from here, use POST /api/v1/clusters/{value}/take-over. The"
-                  + " other installation then only monitors it.",
-              null),
+                  + " other installation then only monitors it."),
           new ReadinessCheck(
               TAKEN_OVER_ID,
               FORBIDS_BOTH,
               "the cluster was taken over from another installation a moment ago",
-              context ->
-                  context.acts().title().fresh()
-                      ? Stream.of(Hit.clusterWide("", ""))
-                      : Stream.empty(),
+              clusterWideIf(context -> context.acts().title().fresh()),
               "This cluster was just taken over and is monitored only until the"
                   + " previous installation has had time to notice.",
-              "Wait 90 seconds after the takeover.",
-              null));
+              "Wait 90 seconds after the takeover."));
 
   private OwnershipChecks() {}
 

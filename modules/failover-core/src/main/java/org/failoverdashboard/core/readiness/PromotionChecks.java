@@ -4,6 +4,8 @@ import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_BOTH;
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_FAILOVER;
 import static org.failoverdashboard.core.domain.MaintenanceRules.LIMIT_SETTINGS;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD_SQL;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.checkEachStandby;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.clusterWideIf;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOnAllServers;
 
 import java.util.List;
@@ -38,13 +40,12 @@ final class PromotionChecks {
               "Automatic failover would be refused: {name}.",
               "Restore any unavailable standbys. Then enable synchronous replication on"
                   + " the cluster's inventory page, or set the acceptable loss with"
-                  + " max_loss_bytes, for example 16 MiB.",
-              null),
+                  + " max_loss_bytes, for example 16 MiB."),
           new ReadinessCheck(
               "limits-below-primary",
               FORBIDS_BOTH,
               "a standby has a lower limit than its primary",
-              context -> context.standbys().flatMap(standby -> findLowerLimits(context, standby)),
+              checkEachStandby((context, standby) -> findLowerLimits(context, standby)),
               "{node} has a lower {name} than the primary, so it stops replaying or"
                   + " fails to start, and cannot be promoted.",
               "Raise the setting and restart {node}. Do not resume replay first: that"
@@ -101,8 +102,7 @@ final class PromotionChecks {
                       : Stream.empty(),
               "{node} would have no standbys after its promotion, so commits would"
                   + " block: {name}.",
-              "{value}",
-              null),
+              "{value}"),
           new ReadinessCheck(
               "restore-command-missing",
               FORBIDS_BOTH,
@@ -126,26 +126,20 @@ final class PromotionChecks {
               "no-witness",
               FORBIDS_FAILOVER,
               "standbys respond, but none receives WAL",
-              context ->
+              clusterWideIf(context ->
                   context.primary().isPresent()
-                          && context.standbys().findAny().isPresent()
-                          && context
-                              .standbys()
-                              .allMatch(it -> it.firstFact(Kind.RECEIVER).isEmpty())
-                      ? Stream.of(Hit.clusterWide("", ""))
-                      : Stream.empty(),
+                      && context.standbys().findAny().isPresent()
+                      && context.standbys().allMatch(it -> it.firstFact(Kind.RECEIVER).isEmpty())),
               "No standby is streaming, so a primary failure could not be confirmed and"
                   + " no automatic failover would start.",
-              "Restore streaming on at least one standby. Check its log for the cause.",
-              null),
+              "Restore streaming on at least one standby. Check its log for the cause."),
           new ReadinessCheck(
               "nobody-left",
               FORBIDS_BOTH,
               "an earlier check blocks every candidate",
               SynchronousCommitFindings::allCandidatesBlocked,
               "No standby can be promoted: other findings block {name}.",
-              "Fix the findings of at least one standby.",
-              null),
+              "Fix the findings of at least one standby."),
           new ReadinessCheck(
               "refused-by-rule",
               FORBIDS_FAILOVER,
@@ -156,8 +150,7 @@ final class PromotionChecks {
                       .filter(reason -> !context.lost().rule().equals(LOSS_NOT_ALLOWED_ID))
                       .map(reason -> Hit.clusterWide(reason, context.lost().rule())),
               "Automatic failover would be refused: {name}.",
-              "See rule {value} in docs/reference/rules-and-checks.md.",
-              null),
+              "See rule {value} in docs/reference/rules-and-checks.md."),
           new ReadinessCheck(
               "automatic-failover-off",
               FORBIDS_FAILOVER,
@@ -167,8 +160,7 @@ final class PromotionChecks {
                       ? Stream.empty()
                       : Stream.of(Hit.clusterWide("", "")),
               "Automatic failover is disabled.",
-              "Fix any blocking findings, then enable automatic_failover in the policy.",
-              null));
+              "Fix any blocking findings, then enable automatic_failover in the policy."));
 
   private PromotionChecks() {}
 

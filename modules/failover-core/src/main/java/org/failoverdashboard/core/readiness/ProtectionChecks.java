@@ -2,6 +2,8 @@ package org.failoverdashboard.core.readiness;
 
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD_SQL;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.checkPrimary;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.clusterWideIf;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOnPrimary;
 
 import java.util.List;
@@ -32,7 +34,7 @@ final class ProtectionChecks {
               WORTH_KNOWING,
               "the control database's primary is in the region of the cluster's primary",
               context ->
-                  context.snapshot().observations().primary().stream()
+                  context.snapshot().primary().stream()
                       .map(primary -> primary.node().region())
                       .filter(region -> region.equals(context.equipment().controlRegion()))
                       .map(region ->
@@ -42,22 +44,18 @@ final class ProtectionChecks {
                   + " elsewhere, no automatic failover can start.{value}",
               "Run the control database's primary in a region with fewer primaries, and give it two synchronous"
                   + " standbys elsewhere; see docs/concepts/high-availability.md. Without them, promote a standby"
-                  + " manually if the region fails. Clients are routed to it.",
-              null),
+                  + " manually if the region fails. Clients are routed to it."),
           new ReadinessCheck(
               "fastest-profile",
               WORTH_KNOWING,
               "automatic failover uses the fastest timing profile",
-              context ->
+              clusterWideIf(context ->
                   context.cluster().policy().profile() == TimingProfile.FASTEST
-                          && context.cluster().policy().automaticFailover()
-                          && context.cluster().nodes().size() > 1
-                          && !context.acts().isMonitorOnly()
-                      ? Stream.of(Hit.clusterWide("", ""))
-                      : Stream.empty(),
+                      && context.cluster().policy().automaticFailover()
+                      && context.cluster().nodes().size() > 1
+                      && !context.acts().isMonitorOnly()),
               "With the fastest timing profile, a restart of the primary or a short network outage can trigger a failover.",
-              "Set profile to balanced in the policy. It waits for the primary to return, and still fails over at once after a crash if no data can be lost.",
-              null),
+              "Set profile to balanced in the policy. It waits for the primary to return, and still fails over at once after a crash if no data can be lost."),
           new ReadinessCheck(
               "away-from-home",
               WORTH_KNOWING,
@@ -72,8 +70,7 @@ final class ProtectionChecks {
                           .map(standby -> Hit.onServer(standby, standby.node().region(), "")),
               "The primary is outside the preferred region {name}, where {node} runs.",
               "Switch over to {node} when convenient. If the policy has a failback"
-                  + " window, this happens automatically.",
-              null),
+                  + " window, this happens automatically."),
           new ReadinessCheck(
               "witness-by-cascade",
               WORTH_KNOWING,
@@ -83,28 +80,24 @@ final class ProtectionChecks {
               "{node} is the only standby that can confirm a primary failure: if both"
                   + " fail together, a manual failover is required.",
               "Point a cascading standby directly at the primary, preferably one in"
-                  + " another region.",
-              null),
+                  + " another region."),
           new ReadinessCheck(
               "less-protected-after",
               WORTH_KNOWING,
               "the commits of a standby would wait for fewer standbys than the primary's, or fewer"
                   + " could confirm them",
-              context ->
-                  context.primary().stream()
-                      .flatMap(primary ->
-                          context
-                              .standbys()
-                              .flatMap(standby ->
-                                  SynchronousCommitFindings.describeWeakerProtection(
-                                      context, primary, standby)
-                                      .map(reason ->
-                                          Hit.onServer(
-                                              standby,
-                                              reason,
-                                              SynchronousCommitFindings.protectionSql(
-                                                  context, primary)))
-                                      .stream())),
+              checkPrimary((context, primary) ->
+                  context
+                      .standbys()
+                      .flatMap(standby ->
+                          SynchronousCommitFindings.describeWeakerProtection(
+                              context, primary, standby)
+                              .map(reason ->
+                                  Hit.onServer(
+                                      standby,
+                                      reason,
+                                      SynchronousCommitFindings.protectionSql(context, primary)))
+                              .stream())),
               "If {node} is promoted, commits will be less protected: {name}.",
               "Use the same setting on all nodes and list every node in it. A server"
                   + " never waits for itself.",
@@ -114,11 +107,8 @@ final class ProtectionChecks {
               WORTH_KNOWING,
               "the primary is asynchronous, although a standby has a synchronous"
                   + " setting that enough streaming standbys satisfy",
-              context ->
-                  context.primary().stream()
-                      .flatMap(primary ->
-                          SynchronousCommitFindings.findSuspendedSynchronousCommit(
-                              context, primary)),
+              checkPrimary((context, primary) ->
+                  SynchronousCommitFindings.findSuspendedSynchronousCommit(context, primary)),
               "{node} commits asynchronously, although {name} is configured for"
                   + " synchronous replication: recent commits can be lost if {node} fails.",
               "If synchronous replication was suspended (commit-alone), enable it"
@@ -129,18 +119,15 @@ final class ProtectionChecks {
               WORTH_KNOWING,
               "WAL archiving or logical decoding is enabled on the primary but not on a"
                   + " standby",
-              context ->
-                  context.primary().stream()
-                      .flatMap(primary ->
-                          context
-                              .standbys()
-                              .flatMap(standby ->
-                                  StandbyFindings.missingWalFeatures(primary, standby)
-                                      .map(description -> Hit.onServer(standby, description, "")))),
+              checkPrimary((context, primary) ->
+                  context
+                      .standbys()
+                      .flatMap(standby ->
+                          StandbyFindings.missingWalFeatures(primary, standby)
+                              .map(description -> Hit.onServer(standby, description, "")))),
               "If {node} is promoted, {name}.",
               "Copy archive_mode, archive_command and wal_level from the primary, and"
-                  + " schedule a restart.",
-              null),
+                  + " schedule a restart."),
           new ReadinessCheck(
               "does-not-wait",
               WORTH_KNOWING,
@@ -181,8 +168,7 @@ final class ProtectionChecks {
               "{node} has an outdated synchronous_standby_names: {name}. A failover may"
                   + " be refused because data loss cannot be ruled out.",
               "Update every server under Synchronous replication on the cluster's inventory page,"
-                  + " or with ./failover add {value} --lose-nothing on.",
-              null),
+                  + " or with ./failover add {value} --lose-nothing on."),
           new ReadinessCheck(
               "too-few-nodes",
               WORTH_KNOWING,
@@ -195,8 +181,7 @@ final class ProtectionChecks {
               "Under Synchronous replication on the cluster's inventory page, choose what happens"
                   + " without a standby (on_no_standby). Or restore the previous settings there, or with ./failover"
                   + " add {value} --lose-nothing off. To clear a manually set list, run ALTER"
-                  + " SYSTEM RESET synchronous_standby_names on every server, primary first.",
-              null),
+                  + " SYSTEM RESET synchronous_standby_names on every server, primary first."),
           new ReadinessCheck(
               "other-name",
               WORTH_KNOWING,
@@ -217,21 +202,17 @@ final class ProtectionChecks {
               "{node} streams as {name}, which synchronous_standby_names does not list,"
                   + " so it may lack acknowledged commits.",
               "Add that name to the setting on all nodes, or add"
-                  + " application_name={value} to its primary_conninfo.",
-              null),
+                  + " application_name={value} to its primary_conninfo."),
           new ReadinessCheck(
               "read-only-role",
               WORTH_KNOWING,
               "the Failover Dashboard role or its database sets" + " default_transaction_read_only",
-              context ->
-                  context.primary().stream()
-                      .flatMap(server ->
-                          server
-                              .all(Kind.SETTING)
-                              .filter(fact -> fact.name().equals("default_transaction_read_only"))
-                              .filter(fact -> ROLE_SETTING_SOURCES.contains(fact.more()))
-                              .map(fact ->
-                                  Hit.onServer(server, settingOwner(server, fact), fact.value()))),
+              checkPrimary((_, server) ->
+                  server
+                      .all(Kind.SETTING)
+                      .filter(fact -> fact.name().equals("default_transaction_read_only"))
+                      .filter(fact -> ROLE_SETTING_SOURCES.contains(fact.more()))
+                      .map(fact -> Hit.onServer(server, settingOwner(server, fact), fact.value()))),
               "On {node}, a role or database setting gives monitoring sessions"
                   + " default_transaction_read_only = {value}, which hides the server-wide"
                   + " value.",
@@ -255,8 +236,7 @@ final class ProtectionChecks {
               "An unresponsive primary would not be failed over automatically, because"
                   + " it may still be serving clients: {name}.",
               "Use synchronous replication with named, reachable standbys for all"
-                  + " commits, set FAILOVER_FENCE_COMMAND, or set on_silence_without_quorum to fail_over in the policy.",
-              null));
+                  + " commits, set FAILOVER_FENCE_COMMAND, or set on_silence_without_quorum to fail_over in the policy."));
 
   private ProtectionChecks() {}
 

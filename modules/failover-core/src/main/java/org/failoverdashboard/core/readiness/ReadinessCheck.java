@@ -7,7 +7,9 @@ import static java.util.stream.Collectors.toList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
@@ -37,6 +39,17 @@ record ReadinessCheck(
     @Nullable String statement) {
 
   static final String RELOAD_SQL = ";\nSELECT pg_reload_conf()";
+
+  /** Creates a check without a SQL statement. */
+  ReadinessCheck(
+      String id,
+      Severity severity,
+      String when,
+      Function<ReadinessContext, Stream<Hit>> hits,
+      String consequence,
+      String remedy) {
+    this(id, severity, when, hits, consequence, remedy, null);
+  }
 
   /**
    * @param node the server it is about; empty for the whole cluster
@@ -107,6 +120,24 @@ record ReadinessCheck(
 
   static Function<ReadinessContext, Stream<Hit>> hitsOnAllServers(Kind kind) {
     return context -> context.respondingServers().flatMap(server -> hitsOn(server, kind));
+  }
+
+  static Function<ReadinessContext, Stream<Hit>> hitsOnStandbys(Predicate<ServerInspection> test) {
+    return context -> context.standbys().filter(test).map(standby -> Hit.onServer(standby, "", ""));
+  }
+
+  static Function<ReadinessContext, Stream<Hit>> checkPrimary(
+      BiFunction<ReadinessContext, ServerInspection, Stream<Hit>> check) {
+    return context -> context.primary().stream().flatMap(primary -> check.apply(context, primary));
+  }
+
+  static Function<ReadinessContext, Stream<Hit>> checkEachStandby(
+      BiFunction<ReadinessContext, ServerInspection, Stream<Hit>> check) {
+    return context -> context.standbys().flatMap(standby -> check.apply(context, standby));
+  }
+
+  static Function<ReadinessContext, Stream<Hit>> clusterWideIf(Predicate<ReadinessContext> test) {
+    return context -> test.test(context) ? Stream.of(Hit.clusterWide("", "")) : Stream.empty();
   }
 
   static Stream<Hit> hitsOn(ServerInspection server, Kind kind) {

@@ -18,6 +18,7 @@ import org.failoverdashboard.monitoring.api.observations.SharedApplicationName;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /**
  * The input of the readiness checks for one cluster.
@@ -72,13 +73,12 @@ record ReadinessContext(
   }
 
   Cluster cluster() {
-    return snapshot.observations().cluster();
+    return snapshot.cluster();
   }
 
   /** Returns the primary's address as the command line takes it. */
   String primaryAddress() {
     return snapshot
-        .observations()
         .primary()
         .map(primary -> primary.node().address().toString().replaceFirst(":5432$", ""))
         .orElse("HOST");
@@ -101,6 +101,14 @@ record ReadinessContext(
     return respondingServers().filter(server -> !isPrimary(server) && server.inRecovery());
   }
 
+  Stream<ServerInspection> promotionAllowedStandbys() {
+    return standbys().filter(standby -> standby.node().promotion() == Promotion.ALLOWED);
+  }
+
+  Stream<ServerInspection.Fact> primaryFacts(Kind kind) {
+    return primary().stream().flatMap(primary -> primary.all(kind));
+  }
+
   private boolean isPrimary(ServerInspection server) {
     return server.node().id().equals(cluster().primary());
   }
@@ -120,7 +128,7 @@ record ReadinessContext(
    * Returns the roles, databases and subscriptions whose commits do not wait for a standby's flush.
    */
   Stream<String> commitExemptions() {
-    return snapshot.observations().primary().flatMap(NodeObservations::lastKnown).stream()
+    return snapshot.primary().flatMap(NodeObservations::lastKnown).stream()
         .flatMap(state -> Stream.ofNullable(state.exempt()))
         .flatMap(List::stream);
   }

@@ -73,11 +73,7 @@ public final class ReadinessTable {
     return new Readiness(
         checkedAt,
         snapshot.nowNanos(),
-        snapshot
-            .observations()
-            .primary()
-            .map(observations -> observations.node().name())
-            .orElse(null),
+        snapshot.primary().map(observations -> observations.node().name()).orElse(null),
         context.acts().isMonitorOnly(),
         context.found().stream().sorted(Comparator.comparing(Finding::severity)).toList(),
         unverifiedFindings(context));

@@ -21,16 +21,14 @@ public final class RecoveryChecks {
               "the last run of the rejoin command for a node failed",
               context -> failedRejoins(context.snapshot().observations()),
               "{node} could not rejoin: {name}.",
-              "Fix the cause on its host. The command is retried automatically, or at once on request.",
-              null),
+              "Fix the cause on its host. The command is retried automatically, or at once on request."),
           new ReadinessCheck(
               "standby-diverged",
               LONG_WAY_BACK,
               "a standby has WAL that the primary lacks, or the primary was upgraded or restored",
               context -> divergedStandbys(context.snapshot().observations()),
               "{node} cannot follow the primary: {name}.",
-              "Save any rows that exist only there, then rebuild it. After a lossless failover, the rejoin command rewinds it automatically.",
-              null),
+              "Save any rows that exist only there, then rebuild it. After a lossless failover, the rejoin command rewinds it automatically."),
           new ReadinessCheck(
               "hba-invalid",
               LONG_WAY_BACK,

@@ -24,40 +24,35 @@ final class RegionChecks {
               "the cluster spans regions, but a commit can be acknowledged before it has left the primary's region",
               RegionChecks::findDataLossRisk,
               "The loss of region {name} can lose acknowledged commits, because they do not wait for another region.",
-              "Enable synchronous replication with the goal region on the cluster's inventory page, which shows the expected commit latency. If it is enabled, restore a standby in another region. In a list that you manage, name only standbys in other regions.",
-              null),
+              "Enable synchronous replication with the goal region on the cluster's inventory page, which shows the expected commit latency. If it is enabled, restore a standby in another region. In a list that you manage, name only standbys in other regions."),
           new ReadinessCheck(
               "region-prevents-failover",
               WORTH_KNOWING,
               "a failed primary would be replaced, but not if its whole region failed",
               RegionChecks::findRegionsPreventingFailover,
               "The loss of region {name} would prevent an automatic failover: {value}.",
-              "Keep a promotable standby in another region, and enable synchronous replication with the goal region on the cluster's inventory page.",
-              null),
+              "Keep a promotable standby in another region, and enable synchronous replication with the goal region on the cluster's inventory page."),
           new ReadinessCheck(
               "region-blocks-commits",
               WORTH_KNOWING,
               "too few synchronous standbys would remain after the loss of one region",
               RegionChecks::findRegionsBlockingCommits,
               "Commits would block after the loss of any one of these regions: {name}.",
-              "Add a synchronous standby in a further region, or use managed synchronous replication with on_no_standby set to continue.",
-              null),
+              "Add a synchronous standby in a further region, or use managed synchronous replication with on_no_standby set to continue."),
           new ReadinessCheck(
               "synchronous-goal-unmet",
               WORTH_KNOWING,
               "the primary acknowledges commits without a standby that meets the synchronous goal",
               RegionChecks::findUnmetGoal,
               "{node} acknowledges commits without {name}. No lossless failover is possible if {value} fails.",
-              "Restore an eligible standby. It must stream directly from the primary, with its node name as application_name. It becomes synchronous once it has caught up.",
-              null),
+              "Restore an eligible standby. It must stream directly from the primary, with its node name as application_name. It becomes synchronous once it has caught up."),
           new ReadinessCheck(
               "synchronous-list-unmanaged",
               WORTH_KNOWING,
               "a node has a user's list despite a synchronous goal, or a managed list without one",
               RegionChecks::findUnmanagedSettings,
               "The synchronous_standby_names of {node} is not maintained, because {name}.",
-              "To have it maintained, reset any list of your own and enable synchronous replication on the cluster's inventory page.",
-              null));
+              "To have it maintained, reset any list of your own and enable synchronous replication on the cluster's inventory page."));
 
   private RegionChecks() {}
 
@@ -141,12 +136,7 @@ final class RegionChecks {
   /** A primary whose commits wait acknowledges none, whatever the recorded quorum is. */
   private static boolean hasWaitingCommits(ReadinessContext context) {
     return context.isSynchronous()
-        && context
-            .snapshot()
-            .observations()
-            .primary()
-            .map(it -> it.writes().waitingSinceNanos())
-            .isPresent();
+        && context.snapshot().primary().map(it -> it.writes().waitingSinceNanos()).isPresent();
   }
 
   private static Stream<Hit> findUnmanagedSettings(ReadinessContext context) {

@@ -18,7 +18,6 @@ import org.failoverdashboard.core.domain.StandbyNameResolver;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /** Checks that the standbys and the former primary could follow a new primary. */
 final class RejoinChecks {
@@ -37,8 +36,7 @@ final class RejoinChecks {
                       .filter(standby -> StandbyFindings.needsRemovedWal(context, standby))
                       .map(standby -> Hit.onServer(standby, "", "")),
               "{node} cannot catch up: the primary has removed WAL that it needs.",
-              "Rebuild it from a new base backup, and use a replication slot.",
-              null),
+              "Rebuild it from a new base backup, and use a replication slot."),
           new ReadinessCheck(
               "slots-missing",
               LONG_WAY_BACK,
@@ -65,8 +63,7 @@ final class RejoinChecks {
                       ? Stream.empty()
                       : StandbyFindings.findUnusableUpstreams(context),
               "{node} would have no standbys after its promotion: {name}.",
-              "{value}",
-              null),
+              "{value}"),
           new ReadinessCheck(
               "standby-refused",
               LONG_WAY_BACK,
@@ -84,8 +81,7 @@ final class RejoinChecks {
               "{node} could not stream from {name} after a failover: its password file"
                   + " has no entry for {value}.",
               "Add an entry to the password file on {node}, or use * as host and port."
-                  + " No reload is needed.",
-              null),
+                  + " No reload is needed."),
           new ReadinessCheck(
               "timeline-fixed",
               LONG_WAY_BACK,
@@ -154,8 +150,7 @@ final class RejoinChecks {
               context ->
                   retentionHits(context, server -> server.setting("wal_keep_size").equals("0")),
               "WAL is not retained on {name}.",
-              "{value}",
-              null),
+              "{value}"),
           new ReadinessCheck(
               "wal-retention-low",
               Finding.Severity.WORTH_KNOWING,
@@ -168,8 +163,7 @@ final class RejoinChecks {
                               && server.numericValue("wal_keep_size")
                                   < server.numericValue("max_wal_size")),
               "Less WAL than max_wal_size is retained on {name}.",
-              "{value}",
-              null),
+              "{value}"),
           new ReadinessCheck(
               "no-rejoin-command",
               LONG_WAY_BACK,
@@ -179,8 +173,7 @@ final class RejoinChecks {
                       ? Stream.empty()
                       : Stream.of(Hit.clusterWide("", "")),
               "A former primary must be rejoined as a standby manually.",
-              "Run failover setup {address}, or set FAILOVER_REJOIN_COMMAND.",
-              null),
+              "Run failover setup {address}, or set FAILOVER_REJOIN_COMMAND."),
           new ReadinessCheck(
               "rejoins-uncounted",
               LONG_WAY_BACK,
@@ -190,8 +183,7 @@ final class RejoinChecks {
               "After a failover, {node} would rejoin under its node name and not count"
                   + " as synchronous: commits wait for {name}.",
               "Add the application_name placeholder to FAILOVER_REJOIN_COMMAND and use"
-                  + " it in the script. See docs/operations/rejoin.md.",
-              null));
+                  + " it in the script. See docs/operations/rejoin.md."));
 
   private RejoinChecks() {}
 
@@ -261,8 +253,7 @@ final class RejoinChecks {
         .flatMap(limit -> {
           long maxValue =
               context
-                  .standbys()
-                  .filter(it -> it.node().promotion() == Promotion.ALLOWED)
+                  .promotionAllowedStandbys()
                   .mapToLong(it -> it.numericValue(limit))
                   .max()
                   .orElse(0);

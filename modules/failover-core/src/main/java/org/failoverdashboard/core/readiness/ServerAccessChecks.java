@@ -3,6 +3,9 @@ package org.failoverdashboard.core.readiness;
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_BOTH;
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_SWITCHOVER;
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.checkEachStandby;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.checkPrimary;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.clusterWideIf;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOn;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOnAllServers;
 
@@ -26,13 +29,9 @@ final class ServerAccessChecks {
               "no-standby",
               FORBIDS_BOTH,
               "the cluster has one node",
-              context ->
-                  context.cluster().nodes().size() == 1
-                      ? Stream.of(Hit.clusterWide("", ""))
-                      : Stream.empty(),
+              clusterWideIf(context -> context.cluster().nodes().size() == 1),
               "The cluster has no standby to fail over to.",
-              "Set up a standby and add it to the cluster.",
-              null),
+              "Set up a standby and add it to the cluster."),
           new ReadinessCheck(
               "password-refused",
               FORBIDS_BOTH,
@@ -42,8 +41,7 @@ final class ServerAccessChecks {
                   + " promoted or fenced.",
               "Update the node's password in the inventory. A standby with delayed or"
                   + " paused replay expects the old password until it replays the change."
-                  + " Server message: {value}.",
-              null),
+                  + " Server message: {value}."),
           new ReadinessCheck(
               "not-admitted",
               FORBIDS_BOTH,
@@ -64,8 +62,7 @@ final class ServerAccessChecks {
                       .map(ServerAccessChecks::refusalHit),
               "{node} is unavailable, so it cannot be promoted or reconfigured.",
               "Check that the server is running and reachable from Failover Dashboard."
-                  + " Error: {value}.",
-              null),
+                  + " Error: {value}."),
           new ReadinessCheck(
               "alter-system-off",
               FORBIDS_BOTH,
@@ -89,8 +86,7 @@ final class ServerAccessChecks {
                   + " repointed or fenced.",
               "Free disk space if the disk is full. Make the data directory and"
                   + " postgresql.auto.conf writable for the PostgreSQL user. Do not mount"
-                  + " that file separately or read-only.",
-              null),
+                  + " that file separately or read-only."),
           new ReadinessCheck(
               "settings-unreadable",
               FORBIDS_BOTH,
@@ -104,29 +100,22 @@ final class ServerAccessChecks {
               "upstream-fixed",
               FORBIDS_BOTH,
               "a standby's primary_conninfo is set on the command line",
-              context ->
-                  context
-                      .standbys()
-                      .flatMap(standby -> commandLineSettings(standby, PRIMARY_CONNINFO::equals)),
+              checkEachStandby(
+                  (_, standby) -> commandLineSettings(standby, PRIMARY_CONNINFO::equals)),
               "{node} has {name} on its command line, which overrides ALTER SYSTEM, so"
                   + " it cannot be detached or repointed.",
               "Remove it from the command line or container arguments, set it with"
-                  + " ALTER SYSTEM, and restart {node}.",
-              null),
+                  + " ALTER SYSTEM, and restart {node}."),
           new ReadinessCheck(
               "upstream-unreadable",
               FORBIDS_BOTH,
               "a standby's primary_conninfo cannot be parsed",
-              context ->
-                  context
-                      .standbys()
-                      .flatMap(standby ->
-                          standby
-                              .all(Kind.UNREADABLE_UPSTREAM)
-                              .map(fact -> Hit.onServer(standby, fact.name(), ""))),
+              checkEachStandby((_, standby) ->
+                  standby
+                      .all(Kind.UNREADABLE_UPSTREAM)
+                      .map(fact -> Hit.onServer(standby, fact.name(), ""))),
               "{node} cannot be detached or repointed: {name}.",
-              "Write its primary_conninfo as keyword=value pairs, or as a URI.",
-              null),
+              "Write its primary_conninfo as keyword=value pairs, or as a URI."),
           new ReadinessCheck(
               "read-only-fixed",
               FORBIDS_BOTH,
@@ -138,21 +127,17 @@ final class ServerAccessChecks {
                       .filter(hit -> !hit.value().isEmpty()),
               "{node} has {name} = on in its command line, which overrides ALTER"
                   + " SYSTEM, so it would stay read-only after promotion.",
-              "Remove it from the command line or container arguments, and restart {node}.",
-              null),
+              "Remove it from the command line or container arguments, and restart {node}."),
           new ReadinessCheck(
               "fence-fixed",
               FORBIDS_SWITCHOVER,
               "a setting that fencing changes is on the primary's command line",
-              context ->
-                  context.primary().stream()
-                      .flatMap(server ->
-                          commandLineSettings(server, name -> !name.equals(PRIMARY_CONNINFO))),
+              checkPrimary((_, server) ->
+                  commandLineSettings(server, name -> !name.equals(PRIMARY_CONNINFO))),
               "{node} has {name} on its command line, which overrides ALTER SYSTEM, so"
                   + " it cannot be fenced in a switchover or after a failover.",
               "Remove it from the command line or container arguments and set it with"
-                  + " ALTER SYSTEM. Then pause the cluster and restart {node}.",
-              null),
+                  + " ALTER SYSTEM. Then pause the cluster and restart {node}."),
           new ReadinessCheck(
               "right-to-promote",
               FORBIDS_BOTH,

@@ -31,8 +31,7 @@ final class StandbyFindings {
   static Stream<Hit> missingSlots(
       ReadinessContext context, Predicate<ServerInspection> standbyFilter) {
     return context
-        .standbys()
-        .filter(candidate -> candidate.node().promotion() == Promotion.ALLOWED)
+        .promotionAllowedStandbys()
         .filter(candidate -> !candidate.node().maintenance())
         .filter(candidate -> lacksSlotPrivilege(candidate) || isAtSlotLimit(candidate))
         .flatMap(candidate ->
@@ -91,8 +90,7 @@ final class StandbyFindings {
   static Stream<Hit> findFatalCommands(ReadinessContext context) {
     boolean allAffected =
         context
-            .standbys()
-            .filter(it -> it.node().promotion() == Promotion.ALLOWED)
+            .promotionAllowedStandbys()
             .allMatch(it -> it.firstFact(Kind.FATAL_COMMAND).isPresent());
     return context
         .standbys()
@@ -111,8 +109,8 @@ final class StandbyFindings {
     List<String> standbySlots =
         context.servers().stream().map(it -> it.setting("primary_slot_name")).toList();
     List<String> externalSlots =
-        context.primary().stream()
-            .flatMap(primary -> primary.all(Kind.SLOT))
+        context
+            .primaryFacts(Kind.SLOT)
             .filter(slot -> slot.more().equals("used") && !standbySlots.contains(slot.name()))
             .map(Fact::name)
             .toList();
@@ -138,8 +136,8 @@ final class StandbyFindings {
   }
 
   static Stream<Hit> findMissingLogicalSlots(ReadinessContext context, ServerInspection standby) {
-    return context.primary().stream()
-        .flatMap(primary -> primary.all(Kind.LOGICAL_SLOT))
+    return context
+        .primaryFacts(Kind.LOGICAL_SLOT)
         .filter(slot -> !LogicalSlot.isCopy(slot.name()))
         .filter(slot ->
             standby

@@ -2,7 +2,10 @@ package org.failoverdashboard.core.readiness;
 
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_SWITCHOVER;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD_SQL;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.checkEachStandby;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.checkPrimary;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOnPrimary;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOnStandbys;
 
 import java.util.List;
 import java.util.Optional;
@@ -23,16 +26,12 @@ final class SwitchoverChecks {
               "subscription",
               FORBIDS_SWITCHOVER,
               "the primary has an enabled subscription (built-in, pglogical or spock)",
-              context ->
-                  context.primary().stream()
-                      .flatMap(server ->
-                          server
-                              .all(Kind.SUBSCRIPTION)
-                              .map(fact ->
-                                  Hit.onServer(
-                                      server,
-                                      fact.name() + " in database " + fact.value(),
-                                      fact.more()))),
+              checkPrimary((_, server) ->
+                  server
+                      .all(Kind.SUBSCRIPTION)
+                      .map(fact ->
+                          Hit.onServer(
+                              server, fact.name() + " in database " + fact.value(), fact.more()))),
               "{node} has an enabled subscription ({name}) that would keep confirming"
                   + " rows during a switchover, and those rows would be lost.",
               "Disable the subscription before a switchover, and enable it on the new"
@@ -79,17 +78,12 @@ final class SwitchoverChecks {
               "A new slot or standby is normally ready within a minute, if the consumer is running."
                   + " Otherwise fix the stated cause. If no copy appears, check that the Failover"
                   + " Dashboard role can connect to the slot's database. To accept the loss,"
-                  + " override logical-slot-loss.",
-              null),
+                  + " override logical-slot-loss."),
           new ReadinessCheck(
               "no-wal",
               FORBIDS_SWITCHOVER,
               "a standby responds but receives no WAL",
-              context ->
-                  context
-                      .standbys()
-                      .filter(standby -> standby.firstFact(Kind.RECEIVER).isEmpty())
-                      .map(standby -> Hit.onServer(standby, "", "")),
+              hitsOnStandbys(standby -> standby.firstFact(Kind.RECEIVER).isEmpty()),
               "{node} receives no WAL and is falling behind.",
               "Check its log, its primary_conninfo, its slot, and whether the primary"
                   + " still has the WAL that it needs.",
@@ -110,8 +104,7 @@ final class SwitchoverChecks {
                                       standby, from.value() + " port " + from.more(), ""))),
               "{node} streams from another standby, {name}, which a switchover detaches"
                   + " first, so it would not receive the final WAL.",
-              "Switch over to a direct standby, or point {node} at the primary first.",
-              null),
+              "Switch over to a direct standby, or point {node} at the primary first."),
           new ReadinessCheck(
               "delayed",
               FORBIDS_SWITCHOVER,
@@ -134,12 +127,9 @@ final class SwitchoverChecks {
               "replay-held-up",
               FORBIDS_SWITCHOVER,
               "the replay of a standby waits for a query or for a file of the archive",
-              context ->
-                  context
-                      .standbys()
-                      .flatMap(standby ->
-                          replayWaitEvent(standby).stream()
-                              .map(waitEvent -> Hit.onServer(standby, waitEvent, ""))),
+              checkEachStandby((_, standby) ->
+                  replayWaitEvent(standby).stream()
+                      .map(waitEvent -> Hit.onServer(standby, waitEvent, ""))),
               "{node} has stalled WAL replay ({name}) and must catch up before it can"
                   + " accept writes.",
               "Terminate the conflicting query, or check restore_command.",

@@ -2,6 +2,7 @@ package org.failoverdashboard.core.readiness;
 
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD_SQL;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.checkEachStandby;
 
 import java.util.List;
 import java.util.Locale;
@@ -44,15 +45,12 @@ final class SynchronizedSlotChecks {
               "subscribers-would-wait",
               WORTH_KNOWING,
               "synchronized_standby_slots of a standby names its own slot, the primary's, or one that it lacks",
-              context ->
-                  context
-                      .standbys()
-                      .flatMap(standby ->
-                          findProblemSlots(
-                              standby,
-                              slot ->
-                                  Optional.of(slot)
-                                      .filter(_ -> blocksAfterFailover(context, standby, slot)))),
+              checkEachStandby((context, standby) ->
+                  findProblemSlots(
+                      standby,
+                      slot ->
+                          Optional.of(slot)
+                              .filter(_ -> blocksAfterFailover(context, standby, slot)))),
               "If {node} is promoted, its logical subscribers may stall: synchronized_standby_slots makes them wait for {name}.",
               "List only the slots of the other standbys, and add a former primary's slot after it has rejoined."
                   + TRADE_OFF,

@@ -23,8 +23,7 @@ final class UnverifiedChecks {
                       .filter(server -> !server.hasResponded())
                       .map(server -> Hit.onServer(server, "", "")),
               "The settings, slots and access rules of {node} were not checked, because it could not be queried.",
-              "Restore the connection to {node}.",
-              null),
+              "Restore the connection to {node}."),
           new ReadinessCheck(
               "privileged-checks",
               WORTH_KNOWING,
@@ -45,8 +44,7 @@ final class UnverifiedChecks {
               "a test on a host could not run",
               UnverifiedChecks::findUnverifiedHostChecks,
               "Not checked on {name}: {value}.",
-              "Run failover setup {address} if a node has no host access. Otherwise the checks run again by themselves.",
-              null));
+              "Run failover setup {address} if a node has no host access. Otherwise the checks run again by themselves."));
 
   private UnverifiedChecks() {}
 

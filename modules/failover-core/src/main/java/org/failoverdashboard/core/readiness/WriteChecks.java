@@ -18,8 +18,7 @@ final class WriteChecks {
                   context.primary().stream().flatMap(SynchronousCommitFindings::findBlockedCommits),
               "Writes on {node} are blocked: commits wait for {name}.",
               "Restore a synchronous standby, or let the primary commit without one for"
-                  + " now (commit-alone, docs/operations/switchover-and-failover.md).",
-              null),
+                  + " now (commit-alone, docs/operations/switchover-and-failover.md)."),
           new ReadinessCheck(
               "commits-would-wait",
               HOLDS_WRITES_UP,
@@ -30,8 +29,7 @@ final class WriteChecks {
                   + " rejoins: commits wait for {value}.",
               "Add a standby and list it in synchronous_standby_names on every node, or"
                   + " be prepared to let the new primary commit without one (commit-alone,"
-                  + " docs/operations/switchover-and-failover.md).",
-              null),
+                  + " docs/operations/switchover-and-failover.md)."),
           // PostgreSQL's xlogarchive.c: RestoreArchivedFile, ExecuteRecoveryCommand.
           new ReadinessCheck(
               "command-ends-standby",
@@ -43,8 +41,7 @@ final class WriteChecks {
                   + " primary: PostgreSQL treats an exit status above 125, as from a failed"
                   + " ssh, as fatal.",
               "Append || false to that command, and reload (restore_command before PostgreSQL 14:"
-                  + " restart).",
-              null),
+                  + " restart)."),
           new ReadinessCheck(
               "clients-refused",
               HOLDS_WRITES_UP,

@@ -68,8 +68,7 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
         .monitors()
         .cluster(cluster)
         .flatMap(observed -> observed.observations().node(node))
-        .flatMap(observations ->
-            observations.writes().committingFor(supervisorContext.time().nanoTime()))
+        .flatMap(observations -> observations.writes().committingFor(supervisorContext.nanoTime()))
         .orElse(Duration.ZERO);
   }
 
@@ -85,9 +84,9 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
 
   @Override
   public boolean isProvenDead(Node promotedNode) throws InterruptedException {
-    long deadline = supervisorContext.time().nanoTime() + CONFIRMATION_TIMEOUT.toNanos();
+    long deadline = supervisorContext.nanoTime() + CONFIRMATION_TIMEOUT.toNanos();
     Verdict verdict = checkPromotedNode(promotedNode);
-    while (verdict == Verdict.OPEN && supervisorContext.time().nanoTime() - deadline < 0) {
+    while (verdict == Verdict.OPEN && supervisorContext.nanoTime() - deadline < 0) {
       supervisorContext.time().sleep(POLL_INTERVAL);
       verdict = checkPromotedNode(promotedNode);
     }

@@ -132,7 +132,7 @@ public final class ClusterSupervisor {
             primaryReconciler,
             failovers,
             witnessPoller);
-    this.nextEvaluationNanos = supervisorContext.time().nanoTime();
+    this.nextEvaluationNanos = supervisorContext.nanoTime();
   }
 
   // ---- called by other threads; none of these blocks
@@ -157,7 +157,7 @@ public final class ClusterSupervisor {
 
   /** Handles a timer tick, and wakes the loop if a decision is due. */
   public void onTick() {
-    if (supervisorContext.time().nanoTime() - nextEvaluationNanos >= 0 || isVoteAwaited()) {
+    if (supervisorContext.nanoTime() - nextEvaluationNanos >= 0 || isVoteAwaited()) {
       wake();
     }
   }
@@ -220,7 +220,7 @@ public final class ClusterSupervisor {
         case AT_ONCE -> wake();
         case WHEN_WOKEN -> {}
         case WHEN_OBSERVED ->
-            nextEvaluationNanos = supervisorContext.time().nanoTime() + HEALTHY_INTERVAL.toNanos();
+            nextEvaluationNanos = supervisorContext.nanoTime() + HEALTHY_INTERVAL.toNanos();
       }
     } catch (RuntimeException exception) {
       backOffAfterError();

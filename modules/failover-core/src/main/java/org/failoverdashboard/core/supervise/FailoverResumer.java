@@ -173,7 +173,7 @@ final class FailoverResumer {
     long limit = observations.cluster().policy().silenceLimit().toNanos();
     return observations.node(node).stream()
         .flatMapToLong(it -> it.unusableSince().stream())
-        .anyMatch(sinceNanos -> supervisorContext.time().nanoTime() - sinceNanos >= limit);
+        .anyMatch(sinceNanos -> supervisorContext.nanoTime() - sinceNanos >= limit);
   }
 
   /**
@@ -306,7 +306,7 @@ final class FailoverResumer {
     }
     if (endWithoutPromotion(claim, progress, observed).isPresent()) {
       // The latest probes may predate detaching the standbys.
-      long now = supervisorContext.time().nanoTime();
+      long now = supervisorContext.nanoTime();
       Cluster cluster = before.observations().cluster();
       supervisorContext.monitors().probeNow(cluster.id(), cluster.nodes(), PROBE_TIMEOUT);
       observed = state.observed().orElse(before);
@@ -554,7 +554,7 @@ final class FailoverResumer {
    */
   private boolean wasRolledBack(FailoverClaim claim, FailoverProgress progress)
       throws InterruptedException {
-    long now = supervisorContext.time().nanoTime();
+    long now = supervisorContext.nanoTime();
     Cluster cluster = claim.electorate().cluster();
     List<Node> primaryAndTarget =
         cluster.nodes().stream()
@@ -623,7 +623,7 @@ final class FailoverResumer {
 
   private PrimaryEvidence evidenceWithoutProof(
       FailoverClaim claim, FailoverProgress progress, ClusterObserved observed) {
-    long now = supervisorContext.time().nanoTime();
+    long now = supervisorContext.nanoTime();
     Attempt currentAttempt = attempt;
     if (currentAttempt == null || !currentAttempt.failover().equals(claim.id())) {
       currentAttempt = new Attempt(claim.id(), now);

@@ -153,7 +153,7 @@ public final class PrimaryReconciler {
   }
 
   private boolean adopt(DecisionSnapshot snapshot, Decision decision, Actor actor, long token) {
-    Cluster cluster = snapshot.observations().cluster();
+    Cluster cluster = snapshot.cluster();
     Node primary = cluster.node(Objects.requireNonNull(decision.subject())).orElseThrow();
     boolean replacesPrimary = cluster.primary() != null && !primary.id().equals(cluster.primary());
     try {
@@ -258,12 +258,12 @@ public final class PrimaryReconciler {
           .monitors()
           .probeNow(observations.cluster().id(), List.of(primary), PROBE_TIMEOUT);
     }
-    quiescedPeriod = now.extendTo(supervisorContext.time().nanoTime());
+    quiescedPeriod = now.extendTo(supervisorContext.nanoTime());
   }
 
   /** Returns the uninterrupted period for which this switchover has left the primary quiesced. */
   private QuiescedPeriod currentQuiescedPeriod(long term) {
-    long now = supervisorContext.time().nanoTime();
+    long now = supervisorContext.nanoTime();
     QuiescedPeriod before = quiescedPeriod;
     return before != null
             && before.term() == term
@@ -299,7 +299,7 @@ public final class PrimaryReconciler {
   }
 
   private boolean everyStandbyStreams(Cluster cluster) throws InterruptedException {
-    long now = supervisorContext.time().nanoTime();
+    long now = supervisorContext.nanoTime();
     supervisorContext.monitors().probeNow(cluster.id(), cluster.nodes(), PROBE_TIMEOUT);
     return supervisorContext.monitors().cluster(cluster.id()).stream()
         .map(observed -> observed.observations().others())
@@ -379,7 +379,7 @@ public final class PrimaryReconciler {
   private void setStandbyNamesAndWait(Cluster cluster, Node primary, String before, String names)
       throws NodeOperationException, InterruptedException {
     supervisorContext.servers().setSynchronousStandbys(primary, before, names);
-    long startNanos = supervisorContext.time().nanoTime();
+    long startNanos = supervisorContext.nanoTime();
     while (true) {
       String observedNames =
           primaryState(cluster.id()).map(ServerState::synchronousStandbyNames).orElse(null);
@@ -387,7 +387,7 @@ public final class PrimaryReconciler {
         return;
       }
       if (observedNames == null
-          || supervisorContext.time().nanoTime() - startNanos >= RELOAD_TIMEOUT.toNanos()) {
+          || supervisorContext.nanoTime() - startNanos >= RELOAD_TIMEOUT.toNanos()) {
         throw new NodeOperationException(false, primary.name() + " did not apply its new settings");
       }
       supervisorContext.monitors().probeNow(cluster.id(), List.of(primary), PROBE_TIMEOUT);
@@ -428,7 +428,7 @@ public final class PrimaryReconciler {
 
   /** Fences an old primary that came back. */
   void fence(DecisionSnapshot snapshot, Decision decision, long token) throws InterruptedException {
-    Cluster cluster = snapshot.observations().cluster();
+    Cluster cluster = snapshot.cluster();
     Node formerPrimary = cluster.node(Objects.requireNonNull(decision.subject())).orElseThrow();
     boolean pausedOrInMaintenance = cluster.paused() || formerPrimary.maintenance();
     if (!supervisorContext.leadership().leading()
@@ -478,10 +478,9 @@ public final class PrimaryReconciler {
   /** Records the intent, and throws if it is already too old to act on. */
   private void recordFenceIntent(Cluster cluster, Node formerPrimary, long token)
       throws FailoverLogException {
-    long before = supervisorContext.time().nanoTime();
+    long before = supervisorContext.nanoTime();
     supervisorContext.records().intendFence(cluster, formerPrimary, token);
-    if (supervisorContext.time().nanoTime() - before
-        >= supervisorContext.timeouts().intent().toNanos()) {
+    if (supervisorContext.nanoTime() - before >= supervisorContext.timeouts().intent().toNanos()) {
       throw new FailoverLogException(
           UNAVAILABLE, "the control database responded too slowly to act safely");
     }

@@ -177,7 +177,7 @@ final class StandbyRepointer {
   }
 
   private boolean isDue(NodeId node) {
-    long now = supervisorContext.time().nanoTime();
+    long now = supervisorContext.nanoTime();
     Attempts before = attempts.get(node);
     if (before == null) {
       attempts.put(node, new Attempts(0, now + INITIAL_DELAY.toNanos()));
@@ -236,7 +236,7 @@ final class StandbyRepointer {
       return true;
     }
     ConnectionString conninfo = ConnectionString.parse(upstream);
-    return candidate.hasWrongUpstream(conninfo, supervisorContext.time().nanoTime())
+    return candidate.hasWrongUpstream(conninfo, supervisorContext.nanoTime())
         && !(candidate.isCascade(conninfo) && connectingNodes.add(candidate.node().id()));
   }
 
@@ -350,10 +350,9 @@ final class StandbyRepointer {
 
   /** Records the intent, and throws if it is already too old to act on. */
   private String recordIntent(Cluster cluster, Node node, long token) throws FailoverLogException {
-    long before = supervisorContext.time().nanoTime();
+    long before = supervisorContext.nanoTime();
     String upstream = supervisorContext.records().intendFollow(cluster, node, token);
-    if (supervisorContext.time().nanoTime() - before
-        >= supervisorContext.timeouts().intent().toNanos()) {
+    if (supervisorContext.nanoTime() - before >= supervisorContext.timeouts().intent().toNanos()) {
       throw new FailoverLogException(
           UNAVAILABLE, "the control database responded too slowly to act safely");
     }

@@ -152,11 +152,7 @@ public final class SupervisedCluster {
     // outage.
     boolean stillWaiting =
         state == SupervisorState.AWAITING_STANDBY
-            && snapshot
-                .observations()
-                .primary()
-                .map(it -> it.writes().waitingSinceNanos())
-                .isPresent();
+            && snapshot.primary().map(it -> it.writes().waitingSinceNanos()).isPresent();
     if (!stillWaiting) {
       transition(Trigger.RECOVER);
     }
@@ -251,12 +247,12 @@ public final class SupervisedCluster {
     transition(Trigger.SUSPECT);
     OpenIncident open = incident;
     if (open == null) {
-      NodeObservations primary = snapshot.observations().primary().orElse(null);
+      NodeObservations primary = snapshot.primary().orElse(null);
       OptionalLong sinceNanos = primary == null ? OptionalLong.empty() : outageStartNanos(primary);
       open =
           new OpenIncident(
               supervisorContext.emitter().newId(),
-              snapshot.observations().cluster().name(),
+              snapshot.cluster().name(),
               primary == null ? "" : primary.node().name(),
               primary == null ? "" : primary.node().region(),
               OptionalLong.of(sinceNanos.orElse(snapshot.nowNanos())),
@@ -329,7 +325,7 @@ public final class SupervisedCluster {
             .flatMap(claimedCluster::node)
             .map(Node::name)
             .orElse("");
-    OptionalLong now = OptionalLong.of(supervisorContext.time().nanoTime());
+    OptionalLong now = OptionalLong.of(supervisorContext.nanoTime());
     OpenIncident open = restoreIncident(id, primary, now);
     Map<String, Object> payload = DecisionPayload.of(decision);
     payload.put("kind", operation.kind().name());

@@ -93,6 +93,10 @@ public record SupervisorContext(
         claim, target, servers, report, createFailover(claim, report, failoverAdvisor), time);
   }
 
+  public long nanoTime() {
+    return time.nanoTime();
+  }
+
   public Actor observer() {
     return Actor.observer(monitors.instanceName());
   }

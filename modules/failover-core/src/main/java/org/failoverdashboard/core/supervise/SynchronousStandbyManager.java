@@ -184,7 +184,7 @@ final class SynchronousStandbyManager {
   }
 
   private boolean mayChange(DecisionSnapshot snapshot) {
-    Cluster cluster = snapshot.observations().cluster();
+    Cluster cluster = snapshot.cluster();
     boolean solePrimary =
         switch (snapshot.diagnosis().kind()) {
           case HEALTHY, DEGRADED, COMMITS_STALLED, PRIMARY_REJECTING -> true;

@@ -106,7 +106,7 @@ final class ClusterSwitchoverRunner {
       ClusterObservations standby,
       long token)
       throws FailoverLogException, InterruptedException {
-    Cluster mainCluster = snapshot.observations().cluster();
+    Cluster mainCluster = snapshot.cluster();
     ManagerStatus status = supervisorContext.managers().status(mainCluster);
     ManagerStatus other = supervisorContext.managers().status(standby.cluster());
     Decision decision = ClusterSwitchoverRules.decide(snapshot, status, new Side(standby, other));

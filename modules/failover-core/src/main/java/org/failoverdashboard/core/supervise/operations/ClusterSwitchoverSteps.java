@@ -271,12 +271,12 @@ abstract class ClusterSwitchoverSteps {
 
   boolean applyAndAwait(Duration limit, ClusterId cluster, @Nullable Change change, Reached reached)
       throws FailoverLogException, InterruptedException {
-    long startNanos = supervisorContext.time().nanoTime();
+    long startNanos = supervisorContext.nanoTime();
     long next = startNanos;
     boolean accepted = change == null;
     for (long now = startNanos;
         now - startNanos < limit.toNanos();
-        now = supervisorContext.time().nanoTime()) {
+        now = supervisorContext.nanoTime()) {
       if (!supervisorContext.leadership().leading()
           || supervisorContext.leadership().token() != token) {
         throw new FailoverLogException(
@@ -307,11 +307,10 @@ abstract class ClusterSwitchoverSteps {
     if (config == null || config.isEmpty()) {
       return config != null;
     }
-    long before = supervisorContext.time().nanoTime();
+    long before = supervisorContext.nanoTime();
     supervisorContext.records().intend(operation, progress, token);
     operation = operation.atStep(progress);
-    if (supervisorContext.time().nanoTime() - before
-        >= supervisorContext.timeouts().intent().toNanos()) {
+    if (supervisorContext.nanoTime() - before >= supervisorContext.timeouts().intent().toNanos()) {
       return false;
     }
     var response = supervisorContext.managers().patchConfig(targetCluster, leader, config);

@@ -202,8 +202,7 @@ public final class ForwardedOperationRunner {
             : DecisionOutcome.SWITCH_OVER;
     Decision decision = PatroniRules.decide(snapshot, requestedOutcome, operation.target(), status);
     boolean lacksApproval =
-        !operation.approved()
-            && ApprovalRule.needed(snapshot.observations().cluster().policy(), decision);
+        !operation.approved() && ApprovalRule.needed(snapshot.cluster().policy(), decision);
     return lacksApproval ? ApprovalRule.refused(decision) : decision;
   }
 
@@ -220,14 +219,14 @@ public final class ForwardedOperationRunner {
       throws FailoverLogException {
     if (decision.outcome() == DecisionOutcome.FAIL_OVER) {
       OpenIncident open = state.confirmed(snapshot, decision);
-      long before = supervisorContext.time().nanoTime();
+      long before = supervisorContext.nanoTime();
       supervisorContext.records().handToPatroni(operation, open.id(), token);
       return new Begun(open, before);
     }
     var incident = supervisorContext.emitter().newId();
-    long before = supervisorContext.time().nanoTime();
+    long before = supervisorContext.nanoTime();
     supervisorContext.records().handToPatroni(operation, incident, token);
-    Cluster cluster = snapshot.observations().cluster();
+    Cluster cluster = snapshot.cluster();
     return new Begun(state.openRequestedIncident(operation, decision, incident, cluster), before);
   }
 
@@ -238,7 +237,7 @@ public final class ForwardedOperationRunner {
   private ManagerResponse send(
       Cluster cluster, Decision decision, ManagerStatus status, Begun begun)
       throws InterruptedException {
-    if (supervisorContext.time().nanoTime() - begun.nanos()
+    if (supervisorContext.nanoTime() - begun.nanos()
         >= supervisorContext.timeouts().intent().toNanos()) {
       return new ManagerResponse(
           false,
@@ -337,12 +336,12 @@ public final class ForwardedOperationRunner {
 
     ManagerResponse trackProgress(AtomicReference<@Nullable ManagerResponse> pendingResponse)
         throws InterruptedException {
-      long startNanos = supervisorContext.time().nanoTime();
+      long startNanos = supervisorContext.nanoTime();
       long respondedNanos = 0;
       while (true) {
         state.observed().ifPresent(this::update);
         ManagerResponse response = pendingResponse.get();
-        long now = supervisorContext.time().nanoTime();
+        long now = supervisorContext.nanoTime();
         if (now - startNanos > MAX_DURATION.toNanos()) {
           return response != null
               ? response
