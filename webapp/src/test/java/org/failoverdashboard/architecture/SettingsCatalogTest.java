@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Keeps the names, types and defaults of settings in the catalog. */
 class SettingsCatalogTest {
   private static final Map<String, Setting> BY_PROPERTY =
-      Stream.of(Setting.values()).collect(Collectors.toMap(Setting::property, each -> each));
+      Stream.of(Setting.values()).collect(Collectors.toMap(Setting::property, setting -> setting));
 
   private record Injection(String location, Setting setting, JavaType type) {}
 
@@ -107,7 +107,7 @@ class SettingsCatalogTest {
   private static List<MatchResult> libertyMatches(String regex) throws IOException {
     StringBuilder xml = new StringBuilder(Files.readString(Path.of("../server.xml")));
     try (Stream<Path> files = Files.list(Path.of("../liberty-config"))) {
-      for (Path file : files.filter(each -> each.toString().endsWith(".xml")).toList()) {
+      for (Path file : files.filter(path -> path.toString().endsWith(".xml")).toList()) {
         xml.append(Files.readString(file));
       }
     }

@@ -97,11 +97,11 @@ class SettingsDocumentTest {
   }
 
   private static String defaultValue(Setting setting) {
-    String described = setting.defaultText().replaceAll("^<|>$", "");
+    String defaultText = setting.defaultText().replaceAll("^<|>$", "");
     return setting
         .text(null)
         .map(value -> "`" + value + "`")
-        .orElse(described.isEmpty() ? "none" : described);
+        .orElse(defaultText.isEmpty() ? "none" : defaultText);
   }
 
   /** Shortens the phrase of the error message, and removes the name of the current user. */

@@ -14,7 +14,7 @@ import org.failoverdashboard.common.threads.ManagedThreads;
 @ApplicationScoped
 class ContainerResources {
   @Resource(lookup = "jdbc/control", shareable = false)
-  private DataSource control;
+  private DataSource controlDatabase;
 
   @Resource(lookup = ManagedThreads.VIRTUAL)
   private ManagedThreadFactory virtualThreads;
@@ -22,7 +22,7 @@ class ContainerResources {
   @Produces
   @Singleton
   DataSource controlDatabase() {
-    return ConnectionScope.wrap(control);
+    return ConnectionScope.wrap(controlDatabase);
   }
 
   @Produces

@@ -136,7 +136,7 @@ public final class ControlDatabaseHandle implements AutoCloseable {
   private static PGSimpleDataSource createDataSource(
       String host, String port, String name, String user, String password) {
     PGSimpleDataSource source = new MultiHostDataSource();
-    ControlDatabaseHosts.of(host, port).configure(source);
+    ControlDatabaseHosts.fromSettings(host, port).configure(source);
     source.setDatabaseName(name);
     source.setUser(user);
     source.setPassword(password);

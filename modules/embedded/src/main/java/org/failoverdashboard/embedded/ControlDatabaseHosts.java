@@ -47,7 +47,7 @@ public record ControlDatabaseHosts(List<HostPort> servers) {
     return Optional.of(new ControlDatabaseHosts(List.copyOf(servers)));
   }
 
-  static ControlDatabaseHosts of(String hosts, String port) {
+  static ControlDatabaseHosts fromSettings(String hosts, String port) {
     if (!port.strip().matches("\\d{1,5}")) {
       throw new EmbeddedServerException("FAILOVER_DB_PORT is not a port: " + port);
     }
@@ -74,7 +74,7 @@ public record ControlDatabaseHosts(List<HostPort> servers) {
       return Map.of();
     }
     ControlDatabaseHosts hosts =
-        of(text, Setting.DB_PORT.text(settings.get("FAILOVER_DB_PORT")).orElseThrow());
+        fromSettings(text, Setting.DB_PORT.text(settings.get("FAILOVER_DB_PORT")).orElseThrow());
     String list = hosts.servers.stream().map(HostPort::toString).collect(Collectors.joining(","));
     return Map.of(
         "CONTROL_DB_SERVERS", list.substring(0, list.lastIndexOf(':')),

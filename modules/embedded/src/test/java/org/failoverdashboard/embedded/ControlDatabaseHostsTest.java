@@ -14,7 +14,7 @@ class ControlDatabaseHostsTest {
   void libertyAndCommandsUseTheSameServers() {
     String hosts = "db1, db2:5433,::1,[2001:db8::3]:7";
     PGSimpleDataSource command = new PGSimpleDataSource();
-    ControlDatabaseHosts.of(hosts, "6000").configure(command);
+    ControlDatabaseHosts.fromSettings(hosts, "6000").configure(command);
     Map<String, String> variables =
         ControlDatabaseHosts.libertyVariables(
             Map.of("FAILOVER_DB_HOST", hosts, "FAILOVER_DB_PORT", "6000"));
@@ -42,7 +42,7 @@ class ControlDatabaseHostsTest {
   @ParameterizedTest
   @ValueSource(strings = {"a,", "a,,b", "a:0,b", "a:65536", "a:x", "a b", "a/db?ssl=false"})
   void rejectsMalformedList(String hosts) {
-    assertThatThrownBy(() -> ControlDatabaseHosts.of(hosts, "5432"))
+    assertThatThrownBy(() -> ControlDatabaseHosts.fromSettings(hosts, "5432"))
         .hasMessageContaining("FAILOVER_DB_HOST must be");
   }
 }

@@ -83,11 +83,11 @@ public final class DemoTopology {
 
   /** Returns a copy of an {@link #inventory} in which every cluster's policy is changed. */
   public static InventoryForm withPolicies(
-      InventoryForm inventory, UnaryOperator<PolicyForm> change) {
+      InventoryForm inventory, UnaryOperator<PolicyForm> policyChange) {
     List<ClusterForm> clusters = new ArrayList<>();
     for (ClusterForm cluster : Objects.requireNonNull(inventory.clusters())) {
       PolicyForm policy =
-          change.apply(Objects.requireNonNullElse(cluster.policy(), PolicyForm.EMPTY));
+          policyChange.apply(Objects.requireNonNullElse(cluster.policy(), PolicyForm.EMPTY));
       clusters.add(
           new ClusterForm(
               cluster.name(), policy, cluster.paused(), cluster.tags(), cluster.nodes()));

@@ -44,11 +44,11 @@ public record CliArguments(List<String> words, Map<String, String> options) {
 
   /** Parses a command line that must have no positional arguments. */
   public static CliArguments parse(List<String> arguments, Set<String> knownOptions, String usage) {
-    CliArguments parsed = parse(arguments, knownOptions);
-    if (!parsed.words.isEmpty()) {
+    CliArguments parsedArguments = parse(arguments, knownOptions);
+    if (!parsedArguments.words.isEmpty()) {
       throw new LauncherException(usage);
     }
-    return parsed;
+    return parsedArguments;
   }
 
   public Duration seconds(String name, int defaultValue) {

@@ -24,13 +24,15 @@ final class ServeCommand implements LauncherCommand {
   @Override
   public void run(CommandContext commandContext) {
     commandContext.validateSettings();
-    Map<String, String> configured = commandContext.serverVariables();
+    Map<String, String> serverVariables = commandContext.serverVariables();
     // The defaults of "start" cannot be shared between instances.
-    require(configured, "FAILOVER_DB_HOST", "the host of the control database");
+    require(serverVariables, "FAILOVER_DB_HOST", "the host of the control database");
     require(
-        configured, "FAILOVER_REDIS_URL", "the Redis URL, such as redis://:password@redis:6379");
+        serverVariables,
+        "FAILOVER_REDIS_URL",
+        "the Redis URL, such as redis://:password@redis:6379");
     require(
-        configured,
+        serverVariables,
         "FAILOVER_SECRET_KEY",
         "the key that all instances share. Generate one with: openssl rand -base64 32");
     Path data = dataOption.resolve(commandContext);
@@ -39,12 +41,12 @@ final class ServeCommand implements LauncherCommand {
         "Failover Dashboard",
         () ->
             LibertyServer.checkPorts(
-                configured, commandContext.httpPort(), commandContext.httpsPort()));
+                serverVariables, commandContext.httpPort(), commandContext.httpsPort()));
     commandContext.warnAboutListenAddresses();
     Map<String, String> variables = new HashMap<>();
     variables.put("FAILOVER_OBSERVER", Platform.hostName());
     variables.put("FAILOVER_HISTORY_JOURNAL", data.resolve("journal").toString());
-    variables.putAll(configured);
+    variables.putAll(serverVariables);
     LibertySettings settings =
         LibertySettings.ofBuild(
                 commandContext.repository(),

@@ -19,7 +19,7 @@ class CertificateReloadTask {
   private static final Logger LOG = System.getLogger(CertificateReloadTask.class.getName());
 
   @Resource(lookup = "failover/keystore")
-  private String store;
+  private String keyStorePath;
 
   private boolean changedInLastRun;
 
@@ -39,7 +39,7 @@ class CertificateReloadTask {
     }
     CertificateFiles files =
         new CertificateFiles(
-            Path.of(certificates.get()), Path.of(key.get()), Path.of(store), password);
+            Path.of(certificates.get()), Path.of(key.get()), Path.of(keyStorePath), password);
     return List.of(
         new PeriodicTask("reload-certificate", Duration.ofSeconds(5), () -> reload(files))
             .atStartup());

@@ -210,12 +210,12 @@ public class HaproxyAgent {
         LoadBalancerCheck.parse(live, parts[0].substring(PATH_PREFIX.length()));
     check.ifPresent(listener);
     return check
-        .filter(asked -> !isDisputed(asked))
-        .flatMap(asked -> {
-          if (asked.decide(maxLag.orElse(null)).usable()) {
+        .filter(requestedCheck -> !isDisputed(requestedCheck))
+        .flatMap(requestedCheck -> {
+          if (requestedCheck.decide(maxLag.orElse(null)).usable()) {
             return Optional.of("up");
           }
-          return canReportDown(asked) ? Optional.of("down") : Optional.empty();
+          return canReportDown(requestedCheck) ? Optional.of("down") : Optional.empty();
         });
   }
 

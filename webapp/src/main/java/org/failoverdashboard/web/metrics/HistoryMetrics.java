@@ -21,9 +21,9 @@ import org.failoverdashboard.regions.api.edits.QueryCacheStats;
 class HistoryMetrics {
 
   @Inject private MetricRegistry registry;
-  @Inject private QueryCacheStats queries;
-  @Inject private EventBacklog recording;
-  @Inject private SampleBacklog sampling;
+  @Inject private QueryCacheStats cacheStats;
+  @Inject private EventBacklog eventBacklog;
+  @Inject private SampleBacklog sampleBacklog;
 
   private record Total(Counter counter, LongSupplier counted) {
     void catchUp() {
@@ -32,19 +32,19 @@ class HistoryMetrics {
   }
 
   void register(@Observes Startup startup) {
-    var cache = Metrics.gauges(registry, queries);
+    var cache = Metrics.gauges(registry, cacheStats);
     cache.add("failover_query_cache_hits", "Queries served from the cache", QueryCacheStats::hits);
     cache.add(
         "failover_query_cache_misses", "Queries that missed the cache", QueryCacheStats::misses);
     cache.add(
         "failover_query_cache_entries", "Entries in the query cache", QueryCacheStats::entries);
-    var events = Metrics.gauges(registry, recording);
+    var events = Metrics.gauges(registry, eventBacklog);
     events.add(
         "failover_events_waiting",
         "Events waiting to be written to the control database",
         it -> it.status().waiting());
     events.add("failover_events_lost", "Events dropped since startup", it -> it.status().lost());
-    var samples = Metrics.gauges(registry, sampling);
+    var samples = Metrics.gauges(registry, sampleBacklog);
     samples.add(
         "failover_samples_waiting",
         "Samples waiting to be written to the control database",
@@ -59,24 +59,28 @@ class HistoryMetrics {
    */
   @Produces
   PeriodicTask task() {
-    String queried = "Cacheable queries by cache result";
+    String queriesHelp = "Cacheable queries by cache result";
     List<Total> totals =
         List.of(
-            total("failover_queries_total", queried, queries::hits, new Tag("cache", "hit")),
-            total("failover_queries_total", queried, queries::misses, new Tag("cache", "miss")),
+            total("failover_queries_total", queriesHelp, cacheStats::hits, new Tag("cache", "hit")),
+            total(
+                "failover_queries_total",
+                queriesHelp,
+                cacheStats::misses,
+                new Tag("cache", "miss")),
             total(
                 "failover_events_dropped_total",
                 "Events dropped since startup",
-                () -> recording.status().lost()),
+                () -> eventBacklog.status().lost()),
             total(
                 "failover_samples_dropped_total",
                 "Samples dropped since startup",
-                () -> sampling.status().lost()));
+                () -> sampleBacklog.status().lost()));
     return new PeriodicTask(
         "update-counters", Duration.ofSeconds(5), () -> totals.forEach(Total::catchUp));
   }
 
-  private Total total(String name, String help, LongSupplier counted, Tag... tags) {
-    return new Total(registry.counter(Metrics.metadata(name, help), tags), counted);
+  private Total total(String name, String help, LongSupplier countSupplier, Tag... tags) {
+    return new Total(registry.counter(Metrics.metadata(name, help), tags), countSupplier);
   }
 }

@@ -54,11 +54,13 @@ public class ChartsResource {
           boolean stages,
       @BeanParam RangeQuery range) {
     NodeId id = requireNode(cluster, node).id();
-    RangeQuery.Range span = range.parse(time.now());
+    RangeQuery.Range timeRange = range.parse(time.now());
     Chart chart =
         stages
-            ? chartService.chartWithStages(id, observer, span.from(), span.to(), span.points())
-            : chartService.chart(id, observer, span.from(), span.to(), span.points());
+            ? chartService.chartWithStages(
+                id, observer, timeRange.from(), timeRange.to(), timeRange.points())
+            : chartService.chart(
+                id, observer, timeRange.from(), timeRange.to(), timeRange.points());
     return ChartItem.of(cluster, node, chart);
   }
 

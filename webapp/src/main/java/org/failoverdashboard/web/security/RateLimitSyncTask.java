@@ -19,13 +19,13 @@ class RateLimitSyncTask {
   /** Read each time, because the configuration may change at runtime. */
   @Inject
   @Setting.Value(Setting.LIMITS_REQUESTS_PER_SECOND)
-  private Provider<Integer> perSecond;
+  private Provider<Integer> ratePerSecond;
 
   @Produces
   PeriodicTask task() {
     return new PeriodicTask(
         "share-request-rates",
         Duration.ofSeconds(1),
-        () -> authenticationService.shareRates(perSecond.get()));
+        () -> authenticationService.shareRates(ratePerSecond.get()));
   }
 }

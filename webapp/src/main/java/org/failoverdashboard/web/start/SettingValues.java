@@ -35,13 +35,13 @@ public class SettingValues {
         .flatMap(bean -> bean.getInjectionPoints().stream())
         .filter(point -> point.getType() instanceof Class)
         .flatMap(SettingValues::settings)
-        .forEach(setting -> setting.parse(Object.class, configured(setting)));
+        .forEach(setting -> setting.parse(Object.class, configuredValue(setting)));
   }
 
   @Produces
   @Setting.Value(Setting.CONF)
   Optional<String> optionalText(InjectionPoint point) {
-    return settings(point).findFirst().flatMap(setting -> setting.text(configured(setting)));
+    return settings(point).findFirst().flatMap(setting -> setting.text(configuredValue(setting)));
   }
 
   @Produces
@@ -77,15 +77,18 @@ public class SettingValues {
 
   private <T> T value(Class<T> type, InjectionPoint point) {
     Setting setting = settings(point).findFirst().orElseThrow();
-    return setting.parse(type, configured(setting));
+    return setting.parse(type, configuredValue(setting));
   }
 
-  private @Nullable String configured(Setting setting) {
+  private @Nullable String configuredValue(Setting setting) {
     return lookup(setting.property()).orElse(null);
   }
 
   private static Stream<Setting> settings(InjectionPoint point) {
     return point.getQualifiers().stream()
-        .flatMap(each -> each instanceof Setting.Value of ? Stream.of(of.value()) : Stream.empty());
+        .flatMap(qualifier ->
+            qualifier instanceof Setting.Value valueQualifier
+                ? Stream.of(valueQualifier.value())
+                : Stream.empty());
   }
 }

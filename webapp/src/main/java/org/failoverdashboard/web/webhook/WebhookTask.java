@@ -39,12 +39,12 @@ class WebhookTask {
   List<PeriodicTask> tasks(
       @Setting.Value(Setting.WEBHOOK_URL) Optional<String> address,
       @Setting.Value(Setting.WEBHOOK_AUTHORIZATION) Optional<String> authorization,
-      @Setting.Value(Setting.ALERTS_CA_FILE) Optional<String> authorities,
+      @Setting.Value(Setting.ALERTS_CA_FILE) Optional<String> caFile,
       @Setting.Value(Setting.ALERTS_PROXY) Optional<String> proxy,
       @Setting.Value(Setting.ALERTS_NO_PROXY) Optional<String> noProxy,
       @Setting.Value(Setting.WEBHOOK_EVENTS) List<String> types) {
     SSLContext tls =
-        TrustedCertificates.sslContext(authorities.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
+        TrustedCertificates.sslContext(caFile.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
     OutboundHttp outbound = OutboundHttp.parse(proxy.orElse(""), noProxy.orElse(""));
     retryAtNanos = time.nanoTime();
     return address.stream()

@@ -35,18 +35,18 @@ class HaproxyAgentTest {
   /** It was switched away from, and HAProxy knows the nodes of both clusters. */
   @Test
   void aStandbyOfAClusterThatFollowsAnotherOneIsDown() {
-    ClusterView one = ordersCluster(3, standby(1, NodeState.STREAMING));
+    ClusterView clusterView = ordersCluster(3, standby(1, NodeState.STREAMING));
     ClusterView cluster =
         new ClusterView(
-            one.id(),
-            one.name(),
+            clusterView.id(),
+            clusterView.name(),
             4,
             null,
-            one.diagnosis(),
+            clusterView.diagnosis(),
             false,
             List.of(),
-            one.nodes(),
-            one.since());
+            clusterView.nodes(),
+            clusterView.since());
 
     assertThat(queryAgent(cluster, "1/primary")).contains("down");
   }

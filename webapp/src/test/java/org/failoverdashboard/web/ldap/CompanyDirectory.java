@@ -177,11 +177,11 @@ public final class CompanyDirectory implements AutoCloseable {
 
     /** Active Directory tells of groups in groups only whoever asks for the very entry. */
     @Override
-    public void processSearchEntry(InMemoryInterceptedSearchEntry found) {
-      if (!found.getRequest().getScope().equals(SearchScope.BASE)) {
-        Entry entry = found.getSearchEntry().duplicate();
+    public void processSearchEntry(InMemoryInterceptedSearchEntry searchEntry) {
+      if (!searchEntry.getRequest().getScope().equals(SearchScope.BASE)) {
+        Entry entry = searchEntry.getSearchEntry().duplicate();
         entry.removeAttribute("msds-memberOfTransitive");
-        found.setSearchEntry(entry);
+        searchEntry.setSearchEntry(entry);
       }
     }
   }

@@ -91,7 +91,7 @@ final class OpenApiDescriptionsTest {
             .flatMap(schema -> schema.path("enum").valueStream())
             .map(JsonNode::asText)
             .collect(Collectors.toSet());
-    List<String> unknown = new ArrayList<>();
+    List<String> unknownNames = new ArrayList<>();
     for (String key : texts.stringPropertyNames()) {
       JsonNode properties = schemas.path(key.split("\\.", 2)[0]).path("properties");
       QUOTED_NAME
@@ -99,10 +99,10 @@ final class OpenApiDescriptionsTest {
           .results()
           .map(match -> match.group(1))
           .filter(name -> !properties.has(name) && !constants.contains(name))
-          .forEach(name -> unknown.add(key + " mentions " + name));
+          .forEach(name -> unknownNames.add(key + " mentions " + name));
     }
 
-    assertThat(unknown).isEmpty();
+    assertThat(unknownNames).isEmpty();
   }
 
   private void collectReferences(JsonNode node, Set<String> references) {

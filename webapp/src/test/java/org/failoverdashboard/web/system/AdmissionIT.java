@@ -80,14 +80,14 @@ final class AdmissionIT extends UnchangedInventory {
     JsonNode discovery = adminRestClient.post("/clusters/discover", JSON, requestJson).json();
     assertThat(discovery.path("created").asBoolean()).isFalse();
     assertThat(discovery.toString()).doesNotContain(credentials.password());
-    Optional<JsonNode> main =
+    Optional<JsonNode> primaryNode =
         discovery
             .path("cluster")
             .path("nodes")
             .valueStream()
             .filter(node -> node.path("role").asText().equals("primary"))
             .findFirst();
-    assertThat(main).as(discovery.toString()).isPresent();
+    assertThat(primaryNode).as(discovery.toString()).isPresent();
     assertThat(discovery.toString())
         .contains(
             "\"" + standby.name() + "\"",

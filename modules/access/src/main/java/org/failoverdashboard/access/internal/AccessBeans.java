@@ -63,11 +63,11 @@ class AccessBeans {
             .map(value -> ConfiguredAdmin.createAccount(value, secret, hasher))
             .orElse(null);
     return new AccountCache(
-        () -> UserAccounts.of(store.all(), configuredAdmin),
+        () -> UserAccounts.of(store.findAll(), configuredAdmin),
         new PasswordMatcher(hasher.dummyHash(), hasher::matches, randomBytes),
-        keyStore::all,
+        keyStore::findAll,
         keys,
-        name -> store.note(name, person -> person.recordSignIn(time.now())),
+        name -> store.updateDetails(name, person -> person.recordSignIn(time.now())),
         sessionService::isRevoked,
         configuredAdmin,
         time);

@@ -21,18 +21,20 @@ class AccessTasks {
       ApiKeyCache apiKeys,
       ApiKeyStore apiKeyStore,
       ControlDatabase database) {
-    List<Step> refresh =
+    List<Step> refreshSteps =
         List.of(
             new Step("refresh-users", accounts::refresh),
             new Step("refresh-revoked-sessions", sessions::refresh),
             new Step("refresh-signing-keys", signingKeys::refresh));
-    List<Step> cleanUp =
+    List<Step> cleanupSteps =
         List.of(
-            new Step("store-api-key-usage", () -> apiKeyStore.used(apiKeys.drainUsageTimes())),
+            new Step(
+                "store-api-key-usage", () -> apiKeyStore.recordUsage(apiKeys.drainUsageTimes())),
             new Step("delete-expired-sessions", sessions::cleanUp));
     return List.of(
-        new PeriodicTask("refresh-access", Duration.ofSeconds(2), refresh).when(database::migrated),
-        new PeriodicTask("clean-up-access", Duration.ofSeconds(30), cleanUp)
+        new PeriodicTask("refresh-access", Duration.ofSeconds(2), refreshSteps)
+            .when(database::migrated),
+        new PeriodicTask("clean-up-access", Duration.ofSeconds(30), cleanupSteps)
             .when(database::migrated));
   }
 }

@@ -49,12 +49,12 @@ final class ApiKeyCache {
   /** Returns the identity for a valid secret. */
   Optional<Identity> authenticate(String secret) {
     Instant now = time.now();
-    ApiKeySecret presented = ApiKeySecret.parse(secret).orElse(null);
-    ApiKeyAccount account = presented == null ? null : byPrefix.get(presented.prefix());
-    if (presented == null || account == null) {
+    ApiKeySecret presentedSecret = ApiKeySecret.parse(secret).orElse(null);
+    ApiKeyAccount account = presentedSecret == null ? null : byPrefix.get(presentedSecret.prefix());
+    if (presentedSecret == null || account == null) {
       return Optional.empty();
     }
-    Optional<Identity> identity = account.authenticate(presented, now);
+    Optional<Identity> identity = account.authenticate(presentedSecret, now);
     identity.ifPresent(_ -> lastUsedAt.put(account.key().id(), now));
     return identity;
   }

@@ -27,7 +27,7 @@ public class ApiKeyStore {
 
   @Inject private AccessEventRecorder events;
 
-  List<ApiKeyAccount> all() {
+  List<ApiKeyAccount> findAll() {
     return entityManager
         .createQuery("select k from ApiKeyEntity k order by k.name", ApiKeyEntity.class)
         .getResultStream()
@@ -82,7 +82,7 @@ public class ApiKeyStore {
     return key;
   }
 
-  void used(Map<UUID, Instant> usageTimes) {
+  void recordUsage(Map<UUID, Instant> usageTimes) {
     usageTimes.forEach((id, usedAt) ->
         entityManager
             .createQuery("update ApiKeyEntity k set k.usedAt = :at where k.id = :id")

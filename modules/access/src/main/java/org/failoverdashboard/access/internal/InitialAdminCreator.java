@@ -41,7 +41,7 @@ final class InitialAdminCreator {
     new SecureRandom().nextBytes(bytes);
     String password = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     boolean created =
-        store.createFirst(
+        store.createFirstUser(
             new PersonEntity(
                 idGenerator.next(),
                 NAME,

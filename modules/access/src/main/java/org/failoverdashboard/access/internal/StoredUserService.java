@@ -149,7 +149,7 @@ public class StoredUserService implements UserService {
   private void write(
       String name, Predicate<PersonEntity> change, String type, Actor actor, String reason) {
     writeAndRefresh(() ->
-        store.change(
+        store.update(
             name,
             change,
             accountCache.configuredAdmin(),

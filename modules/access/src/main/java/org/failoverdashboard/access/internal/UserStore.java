@@ -31,12 +31,12 @@ public class UserStore {
   @PersistenceContext(unitName = "control")
   private EntityManager entityManager;
 
-  List<UserAccount> all() {
+  List<UserAccount> findAll() {
     return findAllRows().stream().map(PersonEntity::toAccount).toList();
   }
 
   /** Stores the first user; returns false if any user exists. */
-  boolean createFirst(PersonEntity person) {
+  boolean createFirstUser(PersonEntity person) {
     lock();
     if (!findAllRows().isEmpty()) {
       return false;
@@ -64,7 +64,7 @@ public class UserStore {
    * @throws InvalidInputException if the change would remove the last local administrator, or the
    *     last one with a permanent password
    */
-  void change(
+  void update(
       String name,
       Predicate<PersonEntity> mutation,
       @Nullable UserAccount configuredAdmin,
@@ -74,12 +74,12 @@ public class UserStore {
     PersonEntity person =
         find(name)
             .orElseThrow(() -> new NotInInventoryException("There is no user called " + name));
-    AdminAvailability before = UserAccounts.of(all(), configuredAdmin).adminAvailability(now);
+    AdminAvailability before = UserAccounts.of(findAll(), configuredAdmin).adminAvailability(now);
     if (!mutation.test(person)) {
       entityManager.remove(person);
     }
     entityManager.flush();
-    if (UserAccounts.of(all(), configuredAdmin).adminAvailability(now).lessThan(before)) {
+    if (UserAccounts.of(findAll(), configuredAdmin).adminAvailability(now).lessThan(before)) {
       throw new InvalidInputException(
           "grants",
           "no administrator with a permanent password would remain. First make another"
@@ -170,7 +170,7 @@ public class UserStore {
   }
 
   /** Applies a change that does not affect permissions. */
-  void note(String name, Consumer<PersonEntity> mutation) {
+  void updateDetails(String name, Consumer<PersonEntity> mutation) {
     find(name).ifPresent(mutation);
   }
 

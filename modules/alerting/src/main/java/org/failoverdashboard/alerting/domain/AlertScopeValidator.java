@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class AlertScopeValidator {
   private static final int MAX_MINUTES = 7 * 24 * 60;
 
-  private static final String NOT_A_CHANNEL = "is not a channel; create it first";
+  private static final String UNKNOWN_CHANNEL_MESSAGE = "is not a channel; create it first";
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_:.-]{1,100}");
 
   /** Such as {@code observer two}. */
@@ -45,14 +45,15 @@ public final class AlertScopeValidator {
         continue;
       }
       violations.addAll(validateScope(path + ".matching.", route.matching()));
-      validateAllowedValues(path + ".channels", route.channels(), channels, NOT_A_CHANNEL)
+      validateAllowedValues(path + ".channels", route.channels(), channels, UNKNOWN_CHANNEL_MESSAGE)
           .forEach(violations::add);
       validateMinutes(path + ".escalate_minutes", route.escalateMinutes(), violations);
       if ((route.escalateMinutes() == null) != route.escalateTo().isEmpty()) {
         violations.add(
             new Violation(path + ".escalate_to", "must be set together with escalate_minutes"));
       }
-      validateAllowedValues(path + ".escalate_to", route.escalateTo(), channels, NOT_A_CHANNEL)
+      validateAllowedValues(
+              path + ".escalate_to", route.escalateTo(), channels, UNKNOWN_CHANNEL_MESSAGE)
           .forEach(violations::add);
       validateMinutes(path + ".repeat_minutes", route.repeatMinutes(), violations);
       validatedRoutes.add(route);

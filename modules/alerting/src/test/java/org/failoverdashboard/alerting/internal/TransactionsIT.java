@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests {@link Transactions} here, because the PostgreSQL fixture depends on its module. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TransactionsIT {
-  private static final String INSERT = "insert into item values (1)";
-  private static final String SELECT = "select id from item";
+  private static final String INSERT_SQL = "insert into item values (1)";
+  private static final String SELECT_SQL = "select id from item";
 
   private ControlPostgres control;
   private DataSource database;
@@ -50,7 +50,7 @@ class TransactionsIT {
   @Test
   void commitsAndRestoresAutocommit() throws SQLException {
     try (Connection connection = database.getConnection()) {
-      Transactions.run(connection, _ -> Sql.execute(connection, INSERT));
+      Transactions.run(connection, _ -> Sql.execute(connection, INSERT_SQL));
 
       assertThat(items()).containsExactly(1);
       assertThat(connection.getAutoCommit()).isTrue();
@@ -65,7 +65,7 @@ class TransactionsIT {
                 Transactions.run(
                     connection,
                     _ -> {
-                      Sql.execute(connection, INSERT);
+                      Sql.execute(connection, INSERT_SQL);
                       if (failure instanceof Error error) {
                         throw error;
                       }
@@ -92,16 +92,16 @@ class TransactionsIT {
 
   @Test
   void snapshotDoesNotSeeLaterCommits() throws SQLException {
-    List<Integer> visible =
+    List<Integer> visibleIds =
         Transactions.snapshot(
             database,
             connection -> {
-              Sql.execute(connection, SELECT);
-              Sql.execute(database, INSERT);
-              return Sql.list(connection, SELECT, row -> row.getInt(1));
+              Sql.execute(connection, SELECT_SQL);
+              Sql.execute(database, INSERT_SQL);
+              return Sql.list(connection, SELECT_SQL, row -> row.getInt(1));
             });
 
-    assertThat(visible).isEmpty();
+    assertThat(visibleIds).isEmpty();
   }
 
   @Test
@@ -109,12 +109,12 @@ class TransactionsIT {
     AlertTransactions transactions = new AlertTransactions(database, new ReadyDatabase());
 
     assertThatThrownBy(
-            () -> transactions.run(connection -> Sql.update(connection, INSERT + ", (1)")))
+            () -> transactions.run(connection -> Sql.update(connection, INSERT_SQL + ", (1)")))
         .isInstanceOf(ControlDatabaseException.class)
         .hasMessageStartingWith("The control database rejected the request: ERROR: duplicate key");
   }
 
   private List<Integer> items() throws SQLException {
-    return Sql.list(database, SELECT, row -> row.getInt(1));
+    return Sql.list(database, SELECT_SQL, row -> row.getInt(1));
   }
 }

@@ -112,7 +112,7 @@ final class Fields {
   }
 
   /** Returns a further line of output for each element of an array whose text is not empty. */
-  static String lines(String prefix, JsonNode array, Function<JsonNode, String> text) {
+  static String formatLines(String prefix, JsonNode array, Function<JsonNode, String> text) {
     return array
         .valueStream()
         .map(item -> optionalLine(prefix, text.apply(item)))

@@ -48,7 +48,8 @@ final class LagView {
 
   /** Returns one further line for each standby whose WAL can be removed. */
   static String formatWalRemoval(JsonNode view) {
-    return Fields.lines("WAL removal: ", view.path("wal_removal"), item -> text(item, "summary"));
+    return Fields.formatLines(
+        "WAL removal: ", view.path("wal_removal"), item -> text(item, "summary"));
   }
 
   private static String formatLag(JsonNode node) {

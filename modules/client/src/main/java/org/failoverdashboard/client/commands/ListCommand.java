@@ -1,7 +1,7 @@
 package org.failoverdashboard.client.commands;
 
+import static org.failoverdashboard.client.commands.Fields.formatLines;
 import static org.failoverdashboard.client.commands.Fields.label;
-import static org.failoverdashboard.client.commands.Fields.lines;
 import static org.failoverdashboard.client.commands.Fields.size;
 import static org.failoverdashboard.client.commands.Fields.text;
 
@@ -103,8 +103,8 @@ final class ListCommand extends ViewCommand {
     StringBuilder output = new StringBuilder(table.orElse("No clusters found."));
     for (JsonNode cluster : view.path("clusters")) {
       output.append(
-          lines(text(cluster, "name") + ": ", cluster.path("nodes"), LagView::formatSummary));
+          formatLines(text(cluster, "name") + ": ", cluster.path("nodes"), LagView::formatSummary));
     }
-    return output + lines("Warning: ", view.path("degraded"), part -> text(part, "reason"));
+    return output + formatLines("Warning: ", view.path("degraded"), part -> text(part, "reason"));
   }
 }

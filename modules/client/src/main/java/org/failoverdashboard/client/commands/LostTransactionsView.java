@@ -1,7 +1,7 @@
 package org.failoverdashboard.client.commands;
 
+import static org.failoverdashboard.client.commands.Fields.formatLines;
 import static org.failoverdashboard.client.commands.Fields.label;
-import static org.failoverdashboard.client.commands.Fields.lines;
 import static org.failoverdashboard.client.commands.Fields.loss;
 import static org.failoverdashboard.client.commands.Fields.optionalLine;
 import static org.failoverdashboard.client.commands.Fields.text;
@@ -75,6 +75,6 @@ final class LostTransactionsView {
         + optionalLine("\n", tables.orElse(""))
         + optionalLine("\n", transactions.orElse(""))
         + (report.path("transactions").size() > limit ? "\nRaise --limit to list more." : "")
-        + optionalLine("", lines("Note: ", report.path("limitations"), JsonNode::asText));
+        + optionalLine("", formatLines("Note: ", report.path("limitations"), JsonNode::asText));
   }
 }

@@ -1,7 +1,7 @@
 package org.failoverdashboard.client.commands;
 
 import static org.failoverdashboard.client.commands.Fields.duration;
-import static org.failoverdashboard.client.commands.Fields.lines;
+import static org.failoverdashboard.client.commands.Fields.formatLines;
 import static org.failoverdashboard.client.commands.Fields.list;
 import static org.failoverdashboard.client.commands.Fields.loss;
 import static org.failoverdashboard.client.commands.Fields.optionalLine;
@@ -43,7 +43,8 @@ record Plan(String description, boolean allowed) {
       output.append(optionalLine("New primary: ", text(decision, "would_promote")));
     }
     output.append(optionalLine("Data loss: ", text(decision, "loss")));
-    output.append(lines("Overridden: ", decision.path("lifted"), veto -> text(veto, "reason")));
+    output.append(
+        formatLines("Overridden: ", decision.path("lifted"), veto -> text(veto, "reason")));
     for (JsonNode obstacle : decision.path("obstacles")) {
       output
           .append(optionalLine("Blocked: ", text(obstacle, "reason")))
@@ -95,8 +96,8 @@ record Plan(String description, boolean allowed) {
     for (JsonNode step : preview.path("steps")) {
       output.append(optionalLine(number++ + ". ", text(step, "description")));
     }
-    output.append(lines("Warning: ", preview.path("warnings"), JsonNode::asText));
-    output.append(lines("Blocked: ", preview.path("blockers"), JsonNode::asText));
+    output.append(formatLines("Warning: ", preview.path("warnings"), JsonNode::asText));
+    output.append(formatLines("Blocked: ", preview.path("blockers"), JsonNode::asText));
     return new Plan(output.toString().strip(), preview.path("blockers").isEmpty());
   }
 }

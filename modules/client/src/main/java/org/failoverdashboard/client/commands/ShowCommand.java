@@ -1,7 +1,7 @@
 package org.failoverdashboard.client.commands;
 
+import static org.failoverdashboard.client.commands.Fields.formatLines;
 import static org.failoverdashboard.client.commands.Fields.label;
-import static org.failoverdashboard.client.commands.Fields.lines;
 import static org.failoverdashboard.client.commands.Fields.optionalLine;
 import static org.failoverdashboard.client.commands.Fields.size;
 import static org.failoverdashboard.client.commands.Fields.text;
@@ -129,7 +129,7 @@ final class ShowCommand extends ViewCommand {
         optionalLine(
             "A switchover is scheduled for ", timestamp(view, "scheduled_switchover/begins_at")));
     notes.append(optionalLine("  Blocked: ", text(view, "scheduled_switchover/obstacle")));
-    notes.append(lines("Warning: ", view.path("warnings"), JsonNode::asText));
+    notes.append(formatLines("Warning: ", view.path("warnings"), JsonNode::asText));
     Table summary =
         new Table(
             "Cluster:",
@@ -153,7 +153,7 @@ final class ShowCommand extends ViewCommand {
         + "\n\n"
         + nodes
         + optionalLine("", notes.toString())
-        + lines("\n", view.path("nodes"), LagView::formatDetails)
+        + formatLines("\n", view.path("nodes"), LagView::formatDetails)
         + optionalLine("", LagView.formatWalRemoval(view));
   }
 }

@@ -124,10 +124,10 @@ final class ClusterFinder {
                   + (primary ? "" : "\nTo continue without " + name + ", put it in maintenance."),
               e);
         }
-        List<String> resolved = ipAddresses(address, replicationAddress);
+        List<String> resolvedIps = ipAddresses(address, replicationAddress);
         members.add(
             new Member(
-                name, address, replicationAddress, resolved, new HostReport(""), true, false));
+                name, address, replicationAddress, resolvedIps, new HostReport(""), true, false));
       }
     }
     return members;
@@ -247,8 +247,8 @@ final class ClusterFinder {
   private Member member(
       String name, HostPort address, HostPort replicationAddress, boolean needsCopy) {
     HostReport report = inspect(address);
-    List<String> resolved = ipAddresses(address, replicationAddress);
-    return new Member(name, address, replicationAddress, resolved, report, false, needsCopy);
+    List<String> resolvedIps = ipAddresses(address, replicationAddress);
+    return new Member(name, address, replicationAddress, resolvedIps, report, false, needsCopy);
   }
 
   private HostReport inspect(HostPort address) {

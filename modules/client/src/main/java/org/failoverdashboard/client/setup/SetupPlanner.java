@@ -243,12 +243,12 @@ public final class SetupPlanner {
       return;
     }
     if (questions.askRestart()) {
-      String outage =
+      String outageWarning =
           pendingMembers.contains(cluster.primary())
               ? "; writes stop while the primary restarts"
               : "";
       addJob(
-          "Restart " + formatNames(pendingMembers) + ", one at a time" + outage,
+          "Restart " + formatNames(pendingMembers) + ", one at a time" + outageWarning,
           () -> jobs.restart(cluster.name()));
     } else {
       warnings.add(

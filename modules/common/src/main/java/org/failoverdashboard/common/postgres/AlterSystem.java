@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * run in a transaction block. A null value resets the setting. Names must be trusted constants.
  */
 public final class AlterSystem {
-  public static final String RELOAD = "select pg_reload_conf()";
+  public static final String RELOAD_SQL = "select pg_reload_conf()";
 
   private AlterSystem() {}
 
@@ -29,6 +29,6 @@ public final class AlterSystem {
   /** Writes a setting and requests a reload, without waiting for it. */
   public static void writeAndReload(Connection server, String name, @Nullable String value)
       throws SQLException {
-    Sql.execute(server, statement(name, value), RELOAD);
+    Sql.execute(server, statement(name, value), RELOAD_SQL);
   }
 }

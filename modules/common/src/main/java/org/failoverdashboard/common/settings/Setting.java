@@ -8,8 +8,8 @@ import static org.failoverdashboard.common.settings.SettingType.KEY;
 import static org.failoverdashboard.common.settings.SettingType.LIST;
 import static org.failoverdashboard.common.settings.SettingType.PORT;
 import static org.failoverdashboard.common.settings.SettingType.SECRET;
+import static org.failoverdashboard.common.settings.SettingType.SSL_MODE;
 import static org.failoverdashboard.common.settings.SettingType.TEXT;
-import static org.failoverdashboard.common.settings.SettingType.TLS;
 import static org.failoverdashboard.common.settings.SettingType.atLeast;
 import static org.failoverdashboard.common.settings.SettingType.duration;
 import static org.failoverdashboard.common.settings.SettingType.number;
@@ -56,7 +56,7 @@ public enum Setting {
   DB_PREPARE_THRESHOLD(COUNT, "5", "Executions before preparing; use 0 with transaction pooling"),
   DB_ADDRESS_CHECK_SECONDS(COUNT, "5", "How often to check for a new server; 0 disables"),
   DB_REGION(TEXT, "<detected>", "Region code of a control database that cannot move"),
-  DB_TLS(TLS, "prefer", "TLS mode"),
+  DB_TLS(SSL_MODE, "prefer", "TLS mode"),
   DB_CA_FILE(FILE, "", "Trusted CAs"),
   REPLICA_HOST(TEXT, "", "Host of a read replica"),
   REPLICA_PORT(PORT, "5432", "Port of the replica"),
@@ -80,7 +80,7 @@ public enum Setting {
   AGENT_PORT(number("a port", 0, 65_535), "9480", "Port of the HAProxy agent; 0 disables"),
   PUBLIC_URL(TEXT, "<from the request>", "External URL, for OpenID Connect and notification links"),
 
-  NODES_TLS(TLS, "prefer", "TLS mode; use `verify-full` in production"),
+  NODES_TLS(SSL_MODE, "prefer", "TLS mode; use `verify-full` in production"),
   NODES_CA_FILE(FILE, "", "Trusted CAs"),
   PATRONI_CERTIFICATE_FILE(FILE, "", "Client certificate for Patroni (PEM); may include the key"),
   PATRONI_KEY_FILE(FILE, "", "Unencrypted key of the client certificate (PEM)"),
@@ -245,8 +245,8 @@ public enum Setting {
   }
 
   /** Returns the configured text or, if that is missing or blank, the default. */
-  public Optional<String> text(@Nullable String configured) {
-    return Optional.ofNullable(configured)
+  public Optional<String> text(@Nullable String configuredText) {
+    return Optional.ofNullable(configuredText)
         .filter(text -> !text.isBlank())
         .or(() -> Optional.of(defaultText).filter(text -> !text.matches("|<.*>")));
   }
@@ -256,13 +256,14 @@ public enum Setting {
    *
    * @throws IllegalArgumentException if the value is invalid or there is none
    */
-  public <T> T parse(Class<T> javaType, @Nullable String configured) {
-    String missing = variable() + " is not set. Set it and start again.";
-    String text = text(configured).orElseThrow(() -> new IllegalArgumentException(missing));
+  public <T> T parse(Class<T> javaType, @Nullable String configuredText) {
+    String missingMessage = variable() + " is not set. Set it and start again.";
+    String text =
+        text(configuredText).orElseThrow(() -> new IllegalArgumentException(missingMessage));
     try {
       return javaType.cast(type.parser().apply(text));
     } catch (IllegalArgumentException | DateTimeParseException e) {
-      throw invalid(text, e);
+      throw invalidValue(text, e);
     }
   }
 
@@ -276,11 +277,11 @@ public enum Setting {
     try {
       type.requireWithinLimits(text);
     } catch (IllegalArgumentException | DateTimeParseException e) {
-      throw invalid(text, e);
+      throw invalidValue(text, e);
     }
   }
 
-  private IllegalArgumentException invalid(String text, RuntimeException cause) {
+  private IllegalArgumentException invalidValue(String text, RuntimeException cause) {
     String message = variable() + " must be " + type.expected();
     if (type.secret()) {
       return new IllegalArgumentException(message + ".");

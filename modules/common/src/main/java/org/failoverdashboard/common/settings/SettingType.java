@@ -35,7 +35,7 @@ public record SettingType(
           "a file that the user " + System.getProperty("user.name") + " can read",
           false,
           text -> Files.isReadable(Path.of(text)));
-  static final SettingType TLS =
+  static final SettingType SSL_MODE =
       oneOf("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
   static final SettingType PORT = number("a port", 1, 65_535);
   static final SettingType COUNT = atLeast(0);
@@ -48,9 +48,9 @@ public record SettingType(
       text("a duration such as PT2H (two hours)", false, text -> Duration.parse(text).isPositive())
           .parsedAs(Duration.class, Duration::parse);
 
-  static SettingType oneOf(String... words) {
-    Predicate<String> check = text -> Stream.of(words).anyMatch(text::equalsIgnoreCase);
-    return text("one of " + String.join(", ", words), false, check);
+  static SettingType oneOf(String... choices) {
+    Predicate<String> check = text -> Stream.of(choices).anyMatch(text::equalsIgnoreCase);
+    return text("one of " + String.join(", ", choices), false, check);
   }
 
   static SettingType atLeast(int min) {
@@ -90,8 +90,8 @@ public record SettingType(
     return new SettingType(String.class, expected, secret, text -> text, check);
   }
 
-  private SettingType parsedAs(Class<?> type, Function<String, ?> convert) {
-    return new SettingType(type, expected, secret, convert.compose(String::strip), launcherCheck);
+  private SettingType parsedAs(Class<?> type, Function<String, ?> converter) {
+    return new SettingType(type, expected, secret, converter.compose(String::strip), launcherCheck);
   }
 
   /** As in MicroProfile Config, a backslash escapes a comma. */

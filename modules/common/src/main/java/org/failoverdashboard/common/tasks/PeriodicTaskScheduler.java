@@ -61,7 +61,7 @@ public class PeriodicTaskScheduler {
   private final ExecutorService pool =
       Executors.newCachedThreadPool(work -> platformThreads.newThread(work));
   private final Map<String, List<PeriodicTaskRunner>> runnersByTimer = new ConcurrentHashMap<>();
-  private final List<Thread> loops = new ArrayList<>();
+  private final List<Thread> loopThreads = new ArrayList<>();
   private List<PeriodicTaskRunner> runners = List.of();
 
   @PostConstruct
@@ -74,8 +74,8 @@ public class PeriodicTaskScheduler {
       runner.statuses.forEach(scheduledSteps::fire);
       switch (runner.task.trigger) {
         case TIMER -> addToTimer(runner);
-        case VIRTUAL_THREAD -> loops.add(runner.startLoop(virtualThreads));
-        case PLATFORM_THREAD -> loops.add(runner.startLoop(platformThreads));
+        case VIRTUAL_THREAD -> loopThreads.add(runner.startLoop(virtualThreads));
+        case PLATFORM_THREAD -> loopThreads.add(runner.startLoop(platformThreads));
       }
     }
     runnersByTimer.forEach((name, group) -> {
@@ -105,7 +105,7 @@ public class PeriodicTaskScheduler {
   @PreDestroy
   void stop() {
     runners.forEach(PeriodicTaskRunner::stop);
-    loops.forEach(Thread::interrupt);
+    loopThreads.forEach(Thread::interrupt);
     pool.shutdown();
     try {
       pool.awaitTermination(STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);

@@ -71,12 +71,12 @@ public final class CarrierThreadGuard implements Runnable {
     while (root.getParent() != null) {
       root = root.getParent();
     }
-    Thread[] all = new Thread[2 * root.activeCount()];
-    int count = root.enumerate(all);
+    Thread[] allThreads = new Thread[2 * root.activeCount()];
+    int count = root.enumerate(allThreads);
     long total = 0;
     for (int i = 0; i < count; i++) {
-      if (all[i].getClass().getName().equals("jdk.internal.misc.CarrierThread")) {
-        total += threads.getThreadCpuTime(all[i].threadId());
+      if (allThreads[i].getClass().getName().equals("jdk.internal.misc.CarrierThread")) {
+        total += threads.getThreadCpuTime(allThreads[i].threadId());
       }
     }
     return total;

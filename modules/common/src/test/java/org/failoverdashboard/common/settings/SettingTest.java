@@ -32,7 +32,7 @@ class SettingTest {
   }
 
   @Test
-  void describedDefaultIsNotAValue() {
+  void rejection() {
     assertThat(Setting.ADMIN_PASSWORD.text(null)).isEmpty();
     assertThatThrownBy(() -> Setting.INSTANCE.parse(String.class, null))
         .hasMessageStartingWith("FAILOVER_OBSERVER is not set");

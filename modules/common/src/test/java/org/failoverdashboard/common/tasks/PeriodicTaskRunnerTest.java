@@ -140,17 +140,17 @@ class PeriodicTaskRunnerTest implements Time {
     CompletableFuture<Boolean> started = new CompletableFuture<>();
     CompletableFuture<Boolean> released = new CompletableFuture<>();
     CompletableFuture<Boolean> otherTaskRan = new CompletableFuture<>();
-    PeriodicTaskRunner hung =
+    PeriodicTaskRunner hungRunner =
         runner(() -> {
           runs.incrementAndGet();
           started.complete(true);
           released.get(1, TimeUnit.MINUTES);
         });
     try (ExecutorService pool = Executors.newFixedThreadPool(2)) {
-      hung.submit(pool);
+      hungRunner.submit(pool);
       started.get(1, TimeUnit.MINUTES);
       for (int i = 0; i < 10; i++) {
-        hung.submit(pool);
+        hungRunner.submit(pool);
       }
       runner(() -> otherTaskRan.complete(true)).submit(pool);
 
@@ -207,7 +207,7 @@ class PeriodicTaskRunnerTest implements Time {
   }
 
   @Test
-  void loopStartsAtOnceAndRestartsAFailedActionUntilInterrupted() throws InterruptedException {
+  void loopStartsImmediatelyAndRestartsFailedActionUntilInterrupted() throws InterruptedException {
     Action action =
         () -> {
           runTimes.add(nanos);

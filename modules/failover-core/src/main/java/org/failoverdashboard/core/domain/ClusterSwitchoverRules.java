@@ -75,7 +75,7 @@ public final class ClusterSwitchoverRules {
       DecisionSnapshot snapshot, ManagerStatus managerStatus, Side standby) {
     Side mainSide = new Side(snapshot.observations(), managerStatus);
     List<GuardVeto> vetoes = PatroniRules.vetoes(snapshot);
-    String why =
+    String blockReason =
         vetoes.isEmpty()
             ? Stream.of(mainSide, standby)
                 .flatMap(side -> side.blocker().stream())
@@ -93,8 +93,8 @@ public final class ClusterSwitchoverRules {
             .formatted(standby.name(), mainSide.name());
     return new Decision(
         RULE,
-        why == null ? DecisionOutcome.SWITCH_OVER : DecisionOutcome.REFUSE,
-        why == null ? reason : why,
+        blockReason == null ? DecisionOutcome.SWITCH_OVER : DecisionOutcome.REFUSE,
+        blockReason == null ? reason : blockReason,
         null,
         List.of(),
         null,

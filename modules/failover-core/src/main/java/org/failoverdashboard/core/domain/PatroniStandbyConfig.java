@@ -29,10 +29,12 @@ public record PatroniStandbyConfig(
 
   /** Empty for a main cluster. */
   public static Optional<PatroniStandbyConfig> of(Map<String, Object> config) {
-    return config.get(STANDBY_CLUSTER_KEY) instanceof Map<?, ?> said
+    return config.get(STANDBY_CLUSTER_KEY) instanceof Map<?, ?> section
         ? Optional.of(
             new PatroniStandbyConfig(
-                textValue(said, "host"), textValue(said, "port"), textValue(said, SLOT_NAME_KEY)))
+                textValue(section, "host"),
+                textValue(section, "port"),
+                textValue(section, SLOT_NAME_KEY)))
         : Optional.empty();
   }
 

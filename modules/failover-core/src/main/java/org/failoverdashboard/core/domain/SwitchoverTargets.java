@@ -85,10 +85,10 @@ public final class SwitchoverTargets {
     return snapshot
         .observations()
         .node(standby)
-        .filter(seen -> streamingBlocker(snapshot, seen) == null)
-        .filter(seen -> lagBlocker(snapshot, seen) == null)
-        .filter(seen ->
-            quorumBlocker(snapshot, seen) == null
+        .filter(observations -> streamingBlocker(snapshot, observations) == null)
+        .filter(observations -> lagBlocker(snapshot, observations) == null)
+        .filter(observations ->
+            quorumBlocker(snapshot, observations) == null
                 || snapshot.observations().others().stream()
                     .allMatch(SwitchoverTargets::isStreaming))
         .isPresent();

@@ -249,15 +249,17 @@ class ExplainTest {
             .streams("beta", 1000)
             .streams("gamma", 1000)
             .streams("delta", 1000);
-    DecisionSnapshot both = fourNodeCluster.snapshot().ifRegionLost("region-alpha");
-    Decision decision = both.decide();
+    DecisionSnapshot regionLostSnapshot = fourNodeCluster.snapshot().ifRegionLost("region-alpha");
+    Decision decision = regionLostSnapshot.decide();
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
-    assertThat(SynchronousQuorumCheck.whyWritesWait(both, decision))
+    assertThat(SynchronousQuorumCheck.whyWritesWait(regionLostSnapshot, decision))
         .contains("commits would wait for 2 synchronous standbys and have 1");
     assertThat(
             SynchronousQuorumCheck.whyPromotedWaits(
-                both, fourNodeCluster.node("gamma").id(), List.of(fourNodeCluster.node("delta"))))
+                regionLostSnapshot,
+                fourNodeCluster.node("gamma").id(),
+                List.of(fourNodeCluster.node("delta"))))
         .as("the same, were all others switched off")
         .contains("would wait for 2 synchronous standbys and have 1");
   }

@@ -462,8 +462,8 @@ final class RuleTableTest {
 
     assertThat(cluster.snapshot().decide().reason())
         .contains("gamma is the promotion candidate", "beta is marked never to be promoted");
-    TestCluster worked = TestCluster.deadPrimary().maintenance("beta").maxLossBytes(1);
-    assertThat(worked.snapshot().decide().reason())
+    TestCluster maintenanceCluster = TestCluster.deadPrimary().maintenance("beta").maxLossBytes(1);
+    assertThat(maintenanceCluster.snapshot().decide().reason())
         .contains("gamma is the promotion candidate", "beta is in maintenance");
   }
 

@@ -59,9 +59,9 @@ record FailoverTasks(
   List<PeriodicTask> upkeep(
       ReplicationSlotReconciler slots, LostTransactionStore lostTransactions) {
     return List.of(
-        onControlDatabase(task("maintain-slots", Duration.ofSeconds(30), slots::reconcile)),
-        onControlDatabase(task("maintain-new-slots", Duration.ofSeconds(2), slots::reconcileNew)),
-        onControlDatabase(
+        withControlDatabase(task("maintain-slots", Duration.ofSeconds(30), slots::reconcile)),
+        withControlDatabase(task("maintain-new-slots", Duration.ofSeconds(2), slots::reconcileNew)),
+        withControlDatabase(
             task("expire-lost-rows", Duration.ofMinutes(10), lostTransactions::expireRows)));
   }
 
@@ -100,7 +100,7 @@ record FailoverTasks(
             new Step("check-hooks", () -> hooks.refresh(readiness)),
             new Step("expire-approvals", approvals::expire),
             new Step("read-ownership", ownership::read));
-    return onControlDatabase(
+    return withControlDatabase(
         new PeriodicTask("reconcile-clusters", Duration.ofSeconds(1), steps)
             .atStartup()
             .sharingConnection());
@@ -110,7 +110,7 @@ record FailoverTasks(
     return new PeriodicTask(name, interval, action).atStartup().when(this::isInventoryCurrent);
   }
 
-  private PeriodicTask onControlDatabase(PeriodicTask task) {
+  private PeriodicTask withControlDatabase(PeriodicTask task) {
     return task.when(() -> isInventoryCurrent() && database.migrated())
         .onOutage(database::reportUnavailable);
   }

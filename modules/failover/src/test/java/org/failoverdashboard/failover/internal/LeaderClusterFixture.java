@@ -61,7 +61,7 @@ public abstract class LeaderClusterFixture extends OneCluster {
   }
 
   /** Stores a running rolling restart that {@link #ADMIN} requested. */
-  public UUID rollingRestart() throws SQLException {
+  public UUID insertRollingRestart() throws SQLException {
     UUID id = UUID.randomUUID();
     Sql.update(
         database,
@@ -131,7 +131,7 @@ public abstract class LeaderClusterFixture extends OneCluster {
     return new EventEmitter(events::add, new UuidV7(time, new SecureRandom()), time);
   }
 
-  public AuditedDatabase audited() {
+  public AuditedDatabase auditedDatabase() {
     return new AuditedDatabase(database, eventStore, emitter());
   }
 
@@ -144,8 +144,8 @@ public abstract class LeaderClusterFixture extends OneCluster {
         new FixedInventory(cluster),
         new OperationValidator(Set.of("cool-down")),
         (_, _, _, _) -> decision(predictedOutcome),
-        new OperationStore(audited()),
-        new OperationReader(audited()),
+        new OperationStore(auditedDatabase()),
+        new OperationReader(auditedDatabase()),
         emitter(),
         () -> {});
   }

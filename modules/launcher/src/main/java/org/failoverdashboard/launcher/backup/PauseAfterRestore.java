@@ -97,9 +97,9 @@ final class PauseAfterRestore implements BackupLoader.Amendment {
     if (manifest.hasColumn("cluster", "paused_until")) {
       update(connection, END_TIMED_PAUSES_SQL);
     }
-    List<String> paused =
+    List<String> pausedClusters =
         update(connection, PAUSE_SQL, ACTOR.kind(), ACTOR.name(), at, pauseReason);
-    recordEvents(at, "cluster.paused", pauseReason, paused);
+    recordEvents(at, "cluster.paused", pauseReason, pausedClusters);
     List<String> failovers = update(connection, END_FAILOVERS_SQL, at, abandonReason);
     recordEvents(at, "failover.abandoned", abandonReason, failovers);
     String endOperationsSql =

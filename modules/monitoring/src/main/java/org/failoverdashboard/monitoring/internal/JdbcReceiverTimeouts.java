@@ -68,7 +68,7 @@ final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
 
   @Override
   public void reload(Node standby) throws NodeException, InterruptedException {
-    execute(standby, AlterSystem.RELOAD);
+    execute(standby, AlterSystem.RELOAD_SQL);
   }
 
   @Override

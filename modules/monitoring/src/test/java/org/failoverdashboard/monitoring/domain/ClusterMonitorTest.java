@@ -86,17 +86,17 @@ class ClusterMonitorTest {
   void viewIsTimestampedBeforeListenersRun() {
     ManualTime manual = new ManualTime();
     Instant observedAt = manual.now();
-    List<ClusterViewChanged> told = new ArrayList<>();
+    List<ClusterViewChanged> viewChanges = new ArrayList<>();
     var events =
         new ClusterMonitor.Events(
             _ -> manual.pass(Duration.ofMillis(5)),
-            told::add,
+            viewChanges::add,
             _ -> {},
             new StateChangeEvents("fra-1", UUID::randomUUID, manual));
 
     new ClusterMonitor(cluster, events, manual).observed(successTwoSecondsAgo());
 
-    assertThat(told).extracting(ClusterViewChanged::at).containsExactly(observedAt);
+    assertThat(viewChanges).extracting(ClusterViewChanged::at).containsExactly(observedAt);
   }
 
   /** A cluster that was imported paused has no published primary until it is resumed. */

@@ -82,11 +82,13 @@ public record DeclaredCluster(
   }
 
   public ClusterForm toForm() {
-    return form(PolicyForm.of(policy), paused, nodes.stream().map(DeclaredNode::toForm).toList());
+    return formWith(
+        PolicyForm.of(policy), paused, nodes.stream().map(DeclaredNode::toForm).toList());
   }
 
   /** Returns a form with another policy or pause state. A null node list keeps the nodes. */
-  ClusterForm form(PolicyForm newPolicy, boolean newPaused, @Nullable List<NodeForm> nodeForms) {
+  ClusterForm formWith(
+      PolicyForm newPolicy, boolean newPaused, @Nullable List<NodeForm> nodeForms) {
     return new ClusterForm(
         name,
         newPolicy,

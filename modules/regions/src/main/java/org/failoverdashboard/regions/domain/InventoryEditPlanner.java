@@ -101,13 +101,13 @@ public final class InventoryEditPlanner {
       case ReplacePolicy(String cluster, long version, PolicyForm form) -> {
         DeclaredCluster current = stored.cluster(cluster, version);
         yield draftMerge(
-            wrapCluster(current.form(form, current.paused(), null)), POLICY_PATH, KEEP_ALL);
+            wrapCluster(current.formWith(form, current.paused(), null)), POLICY_PATH, KEEP_ALL);
       }
       case Pause(String cluster, boolean paused, String reason, _) -> {
         ReasonValidator.required(reason);
         DeclaredCluster current = stored.cluster(cluster);
         PolicyForm policy = PolicyForm.of(current.policy());
-        yield draftMerge(wrapCluster(current.form(policy, paused, null)), CLUSTER, KEEP_ALL);
+        yield draftMerge(wrapCluster(current.formWith(policy, paused, null)), CLUSTER, KEEP_ALL);
       }
       case Maintenance(String cluster, String node, boolean enabled, String reason, _) -> {
         ReasonValidator.required(reason);
@@ -252,7 +252,7 @@ public final class InventoryEditPlanner {
   private InventoryForm wrapNode(String cluster, NodeForm node) {
     DeclaredCluster current = stored.cluster(cluster);
     PolicyForm policy = PolicyForm.of(current.policy());
-    return wrapCluster(current.form(policy, current.paused(), List.of(node)));
+    return wrapCluster(current.formWith(policy, current.paused(), List.of(node)));
   }
 
   private static RegionForm withName(RegionForm form, String code) {

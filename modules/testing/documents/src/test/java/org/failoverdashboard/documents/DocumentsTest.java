@@ -74,15 +74,15 @@ class DocumentsTest {
     List<String> undocumented = new ArrayList<>();
     int settings = 0;
     for (Path page : pages()) {
-      for (MatchResult given : SETTING_PATTERN.matcher(Files.readString(page)).results().toList()) {
+      for (MatchResult match : SETTING_PATTERN.matcher(Files.readString(page)).results().toList()) {
         settings++;
         String setting =
-            given.group(1) == null
-                ? given.group(2).toUpperCase(Locale.ROOT).replaceAll("[.-]", "_")
-                : given.group(1);
+            match.group(1) == null
+                ? match.group(2).toUpperCase(Locale.ROOT).replaceAll("[.-]", "_")
+                : match.group(1);
         if (!referenceText.contains("`" + setting + "`")
             && !referenceText.contains("`" + setting.replaceFirst("_FILE$", "") + "`")) {
-          undocumented.add(page + ": " + given.group());
+          undocumented.add(page + ": " + match.group());
         }
       }
       for (MatchResult file :

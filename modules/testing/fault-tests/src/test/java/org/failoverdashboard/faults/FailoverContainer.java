@@ -39,8 +39,8 @@ final class FailoverContainer implements Extension {
   }
 
   static SeContainer start(Map<Type, Object> beans, Map<Setting, String> settings) {
-    Map<Type, Object> all = new HashMap<>(beans);
-    all.put(Settings.class, new Settings(settings));
+    Map<Type, Object> allBeans = new HashMap<>(beans);
+    allBeans.put(Settings.class, new Settings(settings));
     return new Weld(UUID.randomUUID().toString())
         .disableDiscovery()
         .skipShutdownHook()
@@ -49,7 +49,7 @@ final class FailoverContainer implements Extension {
         .setBeanDiscoveryMode(BeanDiscoveryMode.ANNOTATED)
         .addPackage(true, FailoverLifecycle.class)
         .addBeanClass(SettingProducers.class)
-        .addExtension(new FailoverContainer(all))
+        .addExtension(new FailoverContainer(allBeans))
         .initialize();
   }
 

@@ -132,11 +132,11 @@ final class LabInstance implements AutoCloseable {
     if (liveStore != null) {
       liveStore.start();
     }
-    PeriodicTask lease =
+    PeriodicTask leaseTask =
         new PeriodicTask("lease", LeaderLease.RENEWAL_INTERVAL, failover::renewLease)
             .atStartup()
             .when(() -> !leadershipDisabled);
-    Stream.of(monitoring.tasks(), List.of(lease), FailoverContainer.tasks(container))
+    Stream.of(monitoring.tasks(), List.of(leaseTask), FailoverContainer.tasks(container))
         .flatMap(List::stream)
         .forEach(task ->
             loops.add(

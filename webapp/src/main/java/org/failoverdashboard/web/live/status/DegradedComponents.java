@@ -40,13 +40,13 @@ public class DegradedComponents {
 
   /** Asks every part; takes up to the 300 ms that Redis may take. */
   public List<Degraded> check() {
-    List<Degraded> found = new ArrayList<>();
+    List<Degraded> components = new ArrayList<>();
     ControlDatabase.Status status = database.status();
     if (status.state() != ControlDatabase.State.READY) {
-      found.add(new Degraded("control_database", describeImpact() + " " + status.reason()));
+      components.add(new Degraded("control_database", describeImpact() + " " + status.reason()));
     }
     if (!redis.available()) {
-      found.add(
+      components.add(
           new Degraded(
               "redis",
               "Redis is unavailable. Monitoring and failover continue, but other"
@@ -56,11 +56,12 @@ public class DegradedComponents {
       capability
           .blocker()
           .ifPresent(reason ->
-              found.add(new Degraded("failover", "No failover can be started: " + reason + ".")));
+              components.add(
+                  new Degraded("failover", "No failover can be started: " + reason + ".")));
     }
     MassFailure massFailure = circuitBreaker.state().storm();
     if (massFailure != null) {
-      found.add(
+      components.add(
           new Degraded(
               "storm_brake",
               massFailure.describe()
@@ -70,8 +71,8 @@ public class DegradedComponents {
     }
     historyGap
         .update(eventBacklog.status().lost(), samples.status().lost(), time.now())
-        .ifPresent(found::add);
-    degraded = List.copyOf(found);
+        .ifPresent(components::add);
+    degraded = List.copyOf(components);
     return degraded;
   }
 

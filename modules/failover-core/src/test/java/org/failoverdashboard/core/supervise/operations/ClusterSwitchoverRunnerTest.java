@@ -40,7 +40,8 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
 
     execute(null);
 
-    assertThat(patches).containsExactly(REPOINT_PATCH, DEMOTE_PATCH, BACK, RESTORE_CONFIG_PATCH);
+    assertThat(patches)
+        .containsExactly(REPOINT_PATCH, DEMOTE_PATCH, RESTORE_MAIN_PATCH, RESTORE_CONFIG_PATCH);
     assertThat(fixture.repository.log).contains("intend BACK", "refuse cluster-switchover");
     assertThat(fixture.events.getLast().type()).isEqualTo("incident.restored");
     assertThat(fixture.events.getLast().reason())
@@ -66,7 +67,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
     assertThat(patches)
         .isEqualTo(
             recordedStep == Step.BACK
-                ? List.of(BACK, RESTORE_CONFIG_PATCH)
+                ? List.of(RESTORE_MAIN_PATCH, RESTORE_CONFIG_PATCH)
                 : allPatches.subList(recordedStep.ordinal(), allPatches.size()));
     assertThat(fixture.repository.log.getFirst()).isEqualTo("intend " + recordedStep);
     assertThat(fixture.repository.openIncidents).isEmpty();
@@ -83,7 +84,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
 
     execute(recordedStep);
 
-    assertThat(patches).containsExactly(BACK, RESTORE_CONFIG_PATCH);
+    assertThat(patches).containsExactly(RESTORE_MAIN_PATCH, RESTORE_CONFIG_PATCH);
   }
 
   /** Somebody made it the main cluster again meanwhile. */
@@ -121,7 +122,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
 
     execute(Step.DEMOTED);
 
-    assertThat(patches).containsExactly(DEMOTE_PATCH, BACK, RESTORE_CONFIG_PATCH);
+    assertThat(patches).containsExactly(DEMOTE_PATCH, RESTORE_MAIN_PATCH, RESTORE_CONFIG_PATCH);
   }
 
   @Test
@@ -211,7 +212,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
 
     execute(null);
 
-    assertThat(patches).endsWith(last, BACK, RESTORE_CONFIG_PATCH);
+    assertThat(patches).endsWith(last, RESTORE_MAIN_PATCH, RESTORE_CONFIG_PATCH);
   }
 
   @Test
@@ -240,7 +241,8 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
 
     execute(null);
 
-    assertThat(patches).containsExactly(REPOINT_PATCH, DEMOTE_PATCH, BACK, RESTORE_CONFIG_PATCH);
+    assertThat(patches)
+        .containsExactly(REPOINT_PATCH, DEMOTE_PATCH, RESTORE_MAIN_PATCH, RESTORE_CONFIG_PATCH);
   }
 
   @Test
@@ -254,7 +256,8 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
 
     execute(null);
 
-    assertThat(patches).containsExactly(REPOINT_PATCH, DEMOTE_PATCH, BACK, RESTORE_CONFIG_PATCH);
+    assertThat(patches)
+        .containsExactly(REPOINT_PATCH, DEMOTE_PATCH, RESTORE_MAIN_PATCH, RESTORE_CONFIG_PATCH);
   }
 
   @Test
@@ -263,7 +266,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
 
     execute(Step.DEMOTED);
 
-    assertThat(patches).containsExactly(BACK, RESTORE_CONFIG_PATCH);
+    assertThat(patches).containsExactly(RESTORE_MAIN_PATCH, RESTORE_CONFIG_PATCH);
     assertThat(fixture.events.getLast().reason()).contains("Patroni changed the primary");
   }
 

@@ -26,7 +26,7 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
     assertThat(sendTimes)
         .map(Duration::toMillis)
         .containsExactly(0L, 5_000L, 10_000L, 15_000L, 20_000L, 25_000L);
-    assertThat(patches).containsExactly(BACK, RESTORE_CONFIG_PATCH);
+    assertThat(patches).containsExactly(RESTORE_MAIN_PATCH, RESTORE_CONFIG_PATCH);
     assertThat(time.elapsed()).hasSeconds(30);
     assertThat(payloadOf("incident.restored"))
         .as("alpha took writes all the while")

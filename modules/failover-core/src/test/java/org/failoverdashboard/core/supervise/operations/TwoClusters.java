@@ -46,7 +46,7 @@ abstract class TwoClusters implements ManagerClient {
       "main {standby_cluster={host=delta,epsilon, port=5432,5432, primary_slot_name=away}}";
   static final String PROMOTE_PATCH = "west {slots={away={type=physical}}, standby_cluster=null}";
   static final String RELEASE_SLOT_PATCH = "main {slots={away=null}}";
-  static final String BACK = "main {standby_cluster=null}";
+  static final String RESTORE_MAIN_PATCH = "main {standby_cluster=null}";
   static final String RESTORE_CONFIG_PATCH =
       "west {standby_cluster={host=vip, port=5432, primary_slot_name=away}}";
 
@@ -139,7 +139,7 @@ abstract class TwoClusters implements ManagerClient {
         west.writes("delta", 1100, 2);
         fixture.testCluster.withPrimary(null).streams("alpha", 1100, 2, "delta");
       }
-      case BACK -> fixture.testCluster.writes("alpha", 1100, 2);
+      case RESTORE_MAIN_PATCH -> fixture.testCluster.writes("alpha", 1100, 2);
       default -> assertThat(patch).isIn(RELEASE_SLOT_PATCH, RESTORE_CONFIG_PATCH);
     }
     patchActions.getOrDefault(patch, () -> {}).run();

@@ -78,7 +78,7 @@ public final class JobStore {
   }
 
   boolean hasActiveOperation(ClusterId cluster) {
-    return !database.list(Admission.BUSY, _ -> true, cluster.value()).isEmpty();
+    return !database.list(Admission.BUSY_SQL, _ -> true, cluster.value()).isEmpty();
   }
 
   /** Returns false if the cluster has an active job or the key is in use. */

@@ -179,8 +179,9 @@ public record DefaultRegionMoveService(
 
   /** A cluster that forbids drills fails back by a plain switchover. */
   Operation.Kind operationKind(Kind kind, boolean drill, Cluster cluster) {
-    boolean allowed = cluster.policy().drillsAllowed() && !managerClient.manages(cluster.id());
-    return drill && (kind == Kind.EVACUATE || allowed)
+    boolean drillsAllowed =
+        cluster.policy().drillsAllowed() && !managerClient.manages(cluster.id());
+    return drill && (kind == Kind.EVACUATE || drillsAllowed)
         ? Operation.Kind.DRILL
         : Operation.Kind.SWITCHOVER;
   }
@@ -343,10 +344,10 @@ public record DefaultRegionMoveService(
                 request.region(),
                 request.failureDomain(),
                 reason);
-    IdempotentRequest sender = new IdempotentRequest(actor, idempotencyKey, digest);
+    IdempotentRequest idempotency = new IdempotentRequest(actor, idempotencyKey, digest);
     return store
-        .findRepeated(sender)
-        .orElseGet(() -> begin(request, sender, responsibleUsers, null));
+        .findDuplicate(idempotency)
+        .orElseGet(() -> begin(request, idempotency, responsibleUsers, null));
   }
 
   /** Fails a drill back on behalf of its requester, unless a user has done so. */
@@ -369,7 +370,7 @@ public record DefaultRegionMoveService(
 
   private UUID begin(
       Request request,
-      IdempotentRequest sender,
+      IdempotentRequest idempotency,
       Set<String> responsibleUsers,
       @Nullable UUID parent) {
     String reason = ReasonValidator.required(request.reason());
@@ -379,7 +380,7 @@ public record DefaultRegionMoveService(
     DomainEvent event =
         emitter.fleetEvent(
             request.kind() == Kind.EVACUATE ? "fleet.region_closed" : "fleet.region_opened",
-            sender.by(),
+            idempotency.by(),
             reason,
             Map.of(
                 "move", id.toString(),
@@ -394,7 +395,7 @@ public record DefaultRegionMoveService(
             moveScope.place(),
             moveScope.regions(),
             reason,
-            sender,
+            idempotency,
             responsibleUsers,
             parent,
             homes),

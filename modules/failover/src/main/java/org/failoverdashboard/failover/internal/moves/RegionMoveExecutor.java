@@ -139,21 +139,21 @@ public record RegionMoveExecutor(
    * @param busyHosts the hosts to skip; updated by this method
    */
   private long submitNext(Stored move, Set<String> busyHosts) {
-    long running = move.rows().stream().filter(Row::isMoving).count();
+    long runningCount = move.rows().stream().filter(Row::isMoving).count();
     int maxConcurrent = concurrencyLimit(move.move().clusters());
     for (Row row : move.rows()) {
       boolean next =
-          running < maxConcurrent
+          runningCount < maxConcurrent
               && row.member().state() == State.WAITING
               && !row.busy()
               && hosts(row).noneMatch(busyHosts::contains)
               && (move.move().kind() == Kind.EVACUATE || hasCaughtUp(row.home()));
       if (next && submit(move, row)) {
-        running++;
+        runningCount++;
         hosts(row).forEach(busyHosts::add);
       }
     }
-    return running;
+    return runningCount;
   }
 
   private Stream<String> hosts(Row row) {

@@ -143,7 +143,7 @@ public final class RegionMoveStore {
           .replace("{operations}", OperationReader.SELECT_SQL)
           .replace(
               "{busy}",
-              Admission.BUSY.replace(
+              Admission.BUSY_SQL.replace(
                   "operation.cluster_id = ?", "operation.cluster_id = cluster.id"));
 
   /**
@@ -342,15 +342,15 @@ public final class RegionMoveStore {
     return database.insertOnce(entry.id(), List.of(event), connection -> record(connection, entry));
   }
 
-  Optional<UUID> findRepeated(IdempotentRequest sender) {
-    return database.call(connection -> sender.findIn(connection, TABLE));
+  Optional<UUID> findDuplicate(IdempotentRequest idempotency) {
+    return database.call(connection -> idempotency.findIn(connection, TABLE));
   }
 
   private static UUID record(Connection connection, Entry entry) throws SQLException {
     Sql.call(connection, "select pg_advisory_xact_lock(hashtext('region moves'))::text");
-    Optional<UUID> repeated = entry.sender().findIn(connection, TABLE);
-    if (repeated.isPresent()) {
-      return repeated.get();
+    Optional<UUID> existingId = entry.sender().findIn(connection, TABLE);
+    if (existingId.isPresent()) {
+      return existingId.get();
     }
     Admission.rejectIfFound(
         connection,

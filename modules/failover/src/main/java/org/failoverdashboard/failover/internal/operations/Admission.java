@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Decides whether a cluster accepts an operation, for clients and workflows alike. */
 public final class Admission {
   /** Finds the pending or running operations of a cluster. */
-  public static final String BUSY =
+  public static final String BUSY_SQL =
       """
       select operation.id from operation left join failover on failover.id = operation.id
       where operation.cluster_id = ? and operation.ended_at is null
@@ -54,7 +54,7 @@ public final class Admission {
     rejectIfFound(
         connection,
         "Operation %s of " + name + " is pending or running. Wait for it to finish.",
-        kind == Operation.Kind.ADOPT ? BUSY + " and failover.id is null" : BUSY,
+        kind == Operation.Kind.ADOPT ? BUSY_SQL + " and failover.id is null" : BUSY_SQL,
         cluster);
     if (kind == Operation.Kind.SWITCHOVER || kind == Operation.Kind.DRILL) {
       rejectIfFound(
@@ -76,7 +76,7 @@ public final class Admission {
           cluster);
     }
     if (parent != null
-        && Sql.list(connection, activeParent(parent.type()), _ -> true, parent.id()).isEmpty()) {
+        && Sql.list(connection, activeParentSql(parent.type()), _ -> true, parent.id()).isEmpty()) {
       throw new InventoryConflictException(
           "", "Its workflow was paused or canceled, or has ended.");
     }
@@ -87,13 +87,13 @@ public final class Admission {
    * therefore prevents further operations, but lets an admitted one finish. A schedule entry ends
    * with its submission.
    */
-  private static String activeParent(OperationParent.Type type) {
+  private static String activeParentSql(OperationParent.Type type) {
     return switch (type) {
       case MOVE ->
           "select from region_move where id = ? and ended_at is null and not held for share";
       case JOB -> "select from maintenance_job where id = ? and state = 'RUNNING'";
-      case SCHEDULE -> ScheduledSwitchoverStore.SUBMIT;
-      case DRILL -> "select from operation drill where id = ? and " + DrillSwitchback.IS_LATEST;
+      case SCHEDULE -> ScheduledSwitchoverStore.SUBMIT_SQL;
+      case DRILL -> "select from operation drill where id = ? and " + DrillSwitchback.IS_LATEST_SQL;
     };
   }
 

@@ -94,7 +94,7 @@ public final class ApprovalStore {
           Admission.rejectIfFound(
               connection,
               "Operation %s is pending or running. Wait for it to finish.",
-              Admission.BUSY,
+              Admission.BUSY_SQL,
               cluster.value());
           long expiryMillis = OperationStore.EXPIRY.toMillis();
           requireChanged(
@@ -123,14 +123,14 @@ public final class ApprovalStore {
   }
 
   /** Expires overdue requests, each with one event. */
-  void expire(Function<Expired, DomainEvent> eventOf) {
+  void expire(Function<Expired, DomainEvent> eventFactory) {
     database.commit(
         connection ->
             Sql.list(
                 connection,
                 EXPIRE_SQL,
                 row -> new Expired(row.getObject(1, UUID.class), row.getString(2))),
-        expired -> expired.stream().map(eventOf).toList());
+        expired -> expired.stream().map(eventFactory).toList());
   }
 
   private static void requireChanged(boolean changed) {

@@ -84,25 +84,25 @@ public record DefaultOperationService(
 
   private UUID submit(
       Request request,
-      IdempotentRequest sender,
+      IdempotentRequest idempotency,
       Set<String> responsibleUsers,
       @Nullable OperationParent parent) {
     // This comes first, because a repeated request may no longer be valid.
-    Optional<UUID> repeated = store.findRepeated(request, sender, parent);
-    if (repeated.isPresent()) {
-      return repeated.get();
+    Optional<UUID> existingId = store.findDuplicate(request, idempotency, parent);
+    if (existingId.isPresent()) {
+      return existingId.get();
     }
     Cluster cluster = requireCluster(request);
     Checked checked = validate(request, cluster);
     UUID id = emitter.newId();
-    Risk risk = riskToApprove(request, cluster, checked, sender.by());
-    UUID stored =
+    Risk risk = riskToApprove(request, cluster, checked, idempotency.by());
+    UUID storedId =
         store.record(
             new OperationStore.Entry(
-                id, cluster, request, checked, sender, responsibleUsers, parent, risk),
-            createEvents(id, request, cluster, checked, sender.by(), risk));
+                id, cluster, request, checked, idempotency, responsibleUsers, parent, risk),
+            createEvents(id, request, cluster, checked, idempotency.by(), risk));
     dispatcher.dispatchNow();
-    return stored;
+    return storedId;
   }
 
   /**

@@ -134,10 +134,11 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
   @Override
   public UUID schedule(
       Request request, Actor actor, Set<String> responsibleUsers, @Nullable String idempotencyKey) {
-    IdempotentRequest sender = new IdempotentRequest(actor, idempotencyKey, request.toString());
-    Optional<UUID> repeated = store.findRepeated(sender);
-    if (repeated.isPresent()) {
-      return repeated.get();
+    IdempotentRequest idempotency =
+        new IdempotentRequest(actor, idempotencyKey, request.toString());
+    Optional<UUID> existingId = store.findDuplicate(idempotency);
+    if (existingId.isPresent()) {
+      return existingId.get();
     }
     // A switchover to another cluster cannot be scheduled. Do not reveal that the cluster
     // exists.
@@ -171,7 +172,8 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
                 "begins_at", request.at().toString(),
                 "ends_at", request.at().plus(request.window()).toString()));
     return store.record(
-        new ScheduledSwitchoverStore.Entry(id, cluster, request, sender, responsibleUsers), event);
+        new ScheduledSwitchoverStore.Entry(id, cluster, request, idempotency, responsibleUsers),
+        event);
   }
 
   private void validate(Request request) {
@@ -267,7 +269,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
         .reopen()
         .forEach(
             reopened -> refusals.put(reopened.getKey(), new Refusal(reopened.getValue(), now)));
-    for (Stored rolledBack : store.read(ScheduledSwitchoverStore.ROLLED_BACK)) {
+    for (Stored rolledBack : store.read(ScheduledSwitchoverStore.ROLLED_BACK_SQL)) {
       cancelRolledBack(rolledBack.appointment());
     }
     List<Stored> pendingSwitchovers = store.read(ScheduledSwitchoverStore.PENDING_CLAUSE);

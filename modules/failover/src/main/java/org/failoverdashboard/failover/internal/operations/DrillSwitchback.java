@@ -24,13 +24,13 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 @SingletonBean
 public record DrillSwitchback(
     AuditedDatabase database, DefaultOperationService operations, Leadership leadership) {
-  static final String IS_LATEST =
+  static final String IS_LATEST_SQL =
       """
       not exists (select from operation later
                   where later.cluster_id = drill.cluster_id and later.ordered_at > drill.ordered_at)
       """;
 
-  private static final String DUE =
+  private static final String DUE_SQL =
       """
       select drill.*, cluster.name as cluster, node.name as former_primary
       from operation drill join failover on failover.id = drill.id
@@ -46,7 +46,7 @@ public record DrillSwitchback(
                         where later.cluster_id = drill.cluster_id and later.term > failover.term)
         and
       """
-          + IS_LATEST;
+          + IS_LATEST_SQL;
 
   private record Switchback(
       UUID drill, OperationService.Request request, Actor by, Set<String> responsible) {}
@@ -63,16 +63,22 @@ public record DrillSwitchback(
     if (!leadership.leading()) {
       return;
     }
-    String[] skipped =
+    String[] skippedNodeIds =
         preparingNodes.stream().map(node -> node.value().toString()).toArray(String[]::new);
-    for (Switchback due :
-        database.list(DUE, DrillSwitchback::read, skipped, LeaderLease.NAME, leadership.token())) {
-      OperationParent parent = new OperationParent(OperationParent.Type.DRILL, due.drill(), 1);
-      operations.submitFor(parent, due.request(), due.by(), due.responsible());
+    for (Switchback switchback :
+        database.list(
+            DUE_SQL,
+            DrillSwitchback::readSwitchback,
+            skippedNodeIds,
+            LeaderLease.NAME,
+            leadership.token())) {
+      OperationParent parent =
+          new OperationParent(OperationParent.Type.DRILL, switchback.drill(), 1);
+      operations.submitFor(parent, switchback.request(), switchback.by(), switchback.responsible());
     }
   }
 
-  private static Switchback read(ResultSet row) throws SQLException {
+  private static Switchback readSwitchback(ResultSet row) throws SQLException {
     return new Switchback(
         row.getObject("id", UUID.class),
         new OperationService.Request(

@@ -65,7 +65,7 @@ public record OperationPreview(
     }
     return switch (request.kind()) {
       case SWITCHOVER, DRILL ->
-          switchover(
+          decideSwitchover(
               snapshot,
               request.kind(),
               target,
@@ -86,14 +86,21 @@ public record OperationPreview(
 
   /** Decides on a switchover or drill from the cached readiness, with these regions closed. */
   public Decision forecast(
-      ClusterObserved observed, Operation.Kind kind, @Nullable NodeId target, Set<String> closed) {
-    return switchover(
-        snapshot(observed, closed), kind, target, List.of(), () -> cachedReadiness(observed));
+      ClusterObserved observed,
+      Operation.Kind kind,
+      @Nullable NodeId target,
+      Set<String> closedRegions) {
+    return decideSwitchover(
+        snapshot(observed, closedRegions),
+        kind,
+        target,
+        List.of(),
+        () -> cachedReadiness(observed));
   }
 
   /** Predicts the automatic failover of a lost primary, with these regions closed. */
-  public Decision forecastFailover(ClusterObserved observed, Set<String> closed) {
-    return ReadinessRules.predict(snapshot(observed, closed), cachedReadiness(observed));
+  public Decision forecastFailover(ClusterObserved observed, Set<String> closedRegions) {
+    return ReadinessRules.predict(snapshot(observed, closedRegions), cachedReadiness(observed));
   }
 
   /**
@@ -112,7 +119,7 @@ public record OperationPreview(
         : Optional.of(decision.reason());
   }
 
-  private Decision switchover(
+  private Decision decideSwitchover(
       DecisionSnapshot snapshot,
       Operation.Kind kind,
       @Nullable NodeId target,
@@ -130,8 +137,8 @@ public record OperationPreview(
         : SwitchoverRules.decide(snapshot, target, readiness.get(), overrides);
   }
 
-  private DecisionSnapshot snapshot(ClusterObserved observed, Set<String> closed) {
-    return snapshotFactory.snapshot(observed).ifLeading().withClosedRegions(closed);
+  private DecisionSnapshot snapshot(ClusterObserved observed, Set<String> closedRegions) {
+    return snapshotFactory.snapshot(observed).ifLeading().withClosedRegions(closedRegions);
   }
 
   private Readiness cachedReadiness(ClusterObserved observed) {

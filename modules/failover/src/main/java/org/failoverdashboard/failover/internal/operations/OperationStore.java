@@ -88,10 +88,10 @@ public final class OperationStore {
         events,
         connection -> {
           Admission.lock(connection, entry.cluster().id());
-          Optional<UUID> repeated =
-              findRepeated(connection, entry.request(), entry.sender(), entry.parent());
-          if (repeated.isPresent()) {
-            return repeated.get();
+          Optional<UUID> existingId =
+              findDuplicate(connection, entry.request(), entry.sender(), entry.parent());
+          if (existingId.isPresent()) {
+            return existingId.get();
           }
           Admission.check(connection, entry);
           insert(connection, entry);
@@ -99,21 +99,21 @@ public final class OperationStore {
         });
   }
 
-  Optional<UUID> findRepeated(
+  Optional<UUID> findDuplicate(
       OperationService.Request request,
-      IdempotentRequest sender,
+      IdempotentRequest idempotency,
       @Nullable OperationParent parent) {
-    return database.call(connection -> findRepeated(connection, request, sender, parent));
+    return database.call(connection -> findDuplicate(connection, request, idempotency, parent));
   }
 
-  private static Optional<UUID> findRepeated(
+  private static Optional<UUID> findDuplicate(
       Connection connection,
       OperationService.Request request,
-      IdempotentRequest sender,
+      IdempotentRequest idempotency,
       @Nullable OperationParent parent)
       throws SQLException {
     return parent == null
-        ? sender.findIn(connection, "operation")
+        ? idempotency.findIn(connection, "operation")
         : Optional.ofNullable(
             Sql.first(
                 connection,

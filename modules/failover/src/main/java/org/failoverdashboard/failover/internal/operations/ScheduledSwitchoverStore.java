@@ -43,7 +43,7 @@ public final class ScheduledSwitchoverStore {
       """;
 
   /** Finds recently submitted switchovers that started and are known to have failed. */
-  static final String ROLLED_BACK =
+  static final String ROLLED_BACK_SQL =
       """
       where appointment.ended_as = 'KEPT'
         and appointment.ended_at > clock_timestamp() - interval '2 days'
@@ -80,15 +80,15 @@ public final class ScheduledSwitchoverStore {
       values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
       """;
 
-  private static final String MARK_SUBMITTED =
+  private static final String MARK_SUBMITTED_SQL =
       """
       update appointment set ended_at = clock_timestamp(), ended_as = 'KEPT', attempt = attempt + 1
       where id = ? and ended_at is null
       """;
 
   /** Returns no row if the switchover was canceled, or its window is not open. */
-  static final String SUBMIT =
-      MARK_SUBMITTED
+  static final String SUBMIT_SQL =
+      MARK_SUBMITTED_SQL
           + "and begins_at <= clock_timestamp() and clock_timestamp() < "
           + LATEST_START_SQL
           + " returning id";
@@ -116,7 +116,7 @@ public final class ScheduledSwitchoverStore {
       """
           .formatted(SELECT_SQL);
 
-  private static final String CANCEL =
+  private static final String CANCEL_SQL =
       """
       update appointment
       set ended_at = clock_timestamp(), ended_as = 'CALLED_OFF', outcome = ?
@@ -151,8 +151,8 @@ public final class ScheduledSwitchoverStore {
       Window window,
       long attempt) {}
 
-  Optional<UUID> findRepeated(IdempotentRequest sender) {
-    return database.call(connection -> sender.findIn(connection, TABLE));
+  Optional<UUID> findDuplicate(IdempotentRequest idempotency) {
+    return database.call(connection -> idempotency.findIn(connection, TABLE));
   }
 
   /**
@@ -168,9 +168,9 @@ public final class ScheduledSwitchoverStore {
         List.of(event),
         connection -> {
           Admission.lock(connection, cluster.id());
-          Optional<UUID> repeated = entry.sender().findIn(connection, TABLE);
-          if (repeated.isPresent()) {
-            return repeated.get();
+          Optional<UUID> existingId = entry.sender().findIn(connection, TABLE);
+          if (existingId.isPresent()) {
+            return existingId.get();
           }
           Admission.rejectIfFound(
               connection,
@@ -200,7 +200,7 @@ public final class ScheduledSwitchoverStore {
 
   /** Marks it as submitted again after the control database lost that change. */
   void restoreSubmitted(UUID id) {
-    database.update(MARK_SUBMITTED, id);
+    database.update(MARK_SUBMITTED_SQL, id);
   }
 
   /** Reopens switchovers whose operation changed nothing, and returns the reasons by id. */
@@ -211,12 +211,12 @@ public final class ScheduledSwitchoverStore {
 
   /** Cancels a switchover, and returns false unless it was in the expected state. */
   boolean cancel(UUID id, State expected, String outcome, DomainEvent event) {
-    return database.change(event, CANCEL, outcome, id, expected.name());
+    return database.change(event, CANCEL_SQL, outcome, id, expected.name());
   }
 
   /**
    * @param clause {@link #ALL_CLAUSE}, {@link #BY_ID_CLAUSE}, {@link #PENDING_CLAUSE} or {@link
-   *     #ROLLED_BACK}
+   *     #ROLLED_BACK_SQL}
    */
   List<Stored> read(String clause, Object... parameters) {
     return database.list(SELECT_SQL + clause, ScheduledSwitchoverStore::readSwitchover, parameters);

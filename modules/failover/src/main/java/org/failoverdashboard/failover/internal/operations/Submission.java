@@ -25,9 +25,9 @@ public record Submission(@Nullable UUID id, String rejection) {
       return new Submission(request.get(), "");
     } catch (InventoryConflictException
         | InvalidInputException
-        | NotInInventoryException rejected) {
-      LOG.log(Level.DEBUG, rejected.getMessage());
-      return new Submission(null, String.valueOf(rejected.getMessage()));
+        | NotInInventoryException rejection) {
+      LOG.log(Level.DEBUG, rejection.getMessage());
+      return new Submission(null, String.valueOf(rejection.getMessage()));
     }
   }
 

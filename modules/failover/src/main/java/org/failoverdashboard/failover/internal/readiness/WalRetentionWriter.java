@@ -60,7 +60,7 @@ final class WalRetentionWriter {
           TIMEOUT,
           session -> {
             Sql.execute(session, statement);
-            return NodeSql.text(session, AlterSystem.RELOAD);
+            return NodeSql.text(session, AlterSystem.RELOAD_SQL);
           });
     } catch (SQLException error) {
       LOG.log(

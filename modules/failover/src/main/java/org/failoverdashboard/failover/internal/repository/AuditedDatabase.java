@@ -54,26 +54,26 @@ public final class AuditedDatabase {
 
   /** Runs a transaction whose result determines its events. */
   public <T> T commit(
-      Transactions.Work<T, RuntimeException> work, Function<T, List<DomainEvent>> eventsOf) {
+      Transactions.Work<T, RuntimeException> work, Function<T, List<DomainEvent>> eventFactory) {
     List<DomainEvent> events = new ArrayList<>();
-    T committed =
+    T committedResult =
         unchecked(() ->
             Transactions.call(
                 source,
                 connection -> {
                   T result = work.apply(connection);
-                  events.addAll(eventsOf.apply(result));
+                  events.addAll(eventFactory.apply(result));
                   append(connection, events);
                   return result;
                 }));
     events.forEach(emitter::publish);
-    return committed;
+    return committedResult;
   }
 
   /** Runs an insert that returns another id, without events, if the request is a repetition. */
   public UUID insertOnce(
       UUID id, List<DomainEvent> events, Transactions.Work<UUID, RuntimeException> insert) {
-    return commit(insert, stored -> stored.equals(id) ? events : List.of());
+    return commit(insert, storedId -> storedId.equals(id) ? events : List.of());
   }
 
   /** Returns false, and stores no event, if the statement changes no row. */

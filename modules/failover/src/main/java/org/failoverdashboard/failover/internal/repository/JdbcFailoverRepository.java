@@ -538,7 +538,10 @@ public final class JdbcFailoverRepository
     if (restored.published() != null) {
       inventory.published(cluster, term, restored.published());
     }
-    inventory.cluster(cluster).filter(known -> known.term() >= term).ifPresent(onRecovered);
+    inventory
+        .cluster(cluster)
+        .filter(storedCluster -> storedCluster.term() >= term)
+        .ifPresent(onRecovered);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import static org.failoverdashboard.common.postgres.AlterSystem.RELOAD;
+import static org.failoverdashboard.common.postgres.AlterSystem.RELOAD_SQL;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
 import java.sql.Connection;
@@ -151,7 +151,7 @@ final class ConfigurationFence {
           node,
           connection -> {
             writeSyncSettings(connection, OptionalLong.empty());
-            return awaitReload(connection, TERMINATE_SESSIONS_SQL, SET_READ_ONLY_SQL, RELOAD);
+            return awaitReload(connection, TERMINATE_SESSIONS_SQL, SET_READ_ONLY_SQL, RELOAD_SQL);
           });
     } catch (NodeOperationException failure) {
       // The fence may be partly applied, so a rollback must remove it.
@@ -247,7 +247,7 @@ final class ConfigurationFence {
         node,
         connection -> {
           if (text(connection, FENCE_ACTIVE_SQL).equals("t")) {
-            return makeWritable(connection) && awaitReload(connection, "1", RELOAD) == 1;
+            return makeWritable(connection) && awaitReload(connection, "1", RELOAD_SQL) == 1;
           }
           return text(connection, HAS_FILE_ERRORS_SQL).equals("t") || makeWritable(connection);
         });
@@ -298,7 +298,7 @@ final class ConfigurationFence {
                 "synchronous_standby_names was changed to " + now + " in the meantime");
           }
           AlterSystem.write(connection, "synchronous_standby_names", names);
-          return awaitReload(connection, "1", RELOAD);
+          return awaitReload(connection, "1", RELOAD_SQL);
         });
   }
 }

@@ -351,7 +351,7 @@ public final class JdbcNodeOperations implements NodeOperations {
       throws NodeOperationException, InterruptedException {
     String requestedAt =
         sql.run(standby, connection -> text(connection, "select clock_timestamp()"));
-    sql.run(standby, connection -> text(connection, AlterSystem.RELOAD));
+    sql.run(standby, connection -> text(connection, AlterSystem.RELOAD_SQL));
     String reloadedSql = "select pg_conf_load_time() > '" + requestedAt + "'";
     long deadline = time.nanoTime() + RELOAD_TIMEOUT.toNanos();
     while (time.nanoTime() - deadline < 0) {

@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import static org.failoverdashboard.common.postgres.AlterSystem.RELOAD;
+import static org.failoverdashboard.common.postgres.AlterSystem.RELOAD_SQL;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.escapeLiteral;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 import static org.failoverdashboard.failover.internal.servers.WalReceiverControl.RECEIVING_CONDITION;
@@ -401,7 +401,7 @@ final class PrimaryConninfoEditor {
                     connection,
                     row -> row.getString(1),
                     AlterSystem.statement("primary_conninfo", null),
-                    RELOAD)
+                    RELOAD_SQL)
                 : setUpstream(connection, upstream));
   }
 

@@ -211,8 +211,10 @@ final class PrimaryQuiescer {
     List<String> first =
         needsFence
             ? List.of(
-                ConfigurationFence.SET_READ_ONLY_SQL, AlterSystem.RELOAD, TERMINATE_SESSIONS_SQL)
-            : List.of(AlterSystem.RELOAD, TERMINATE_SESSIONS_SQL);
+                ConfigurationFence.SET_READ_ONLY_SQL,
+                AlterSystem.RELOAD_SQL,
+                TERMINATE_SESSIONS_SQL)
+            : List.of(AlterSystem.RELOAD_SQL, TERMINATE_SESSIONS_SQL);
     boolean quiesced = false;
     boolean synchronous =
         !needsFence || !(names.isEmpty() || FencingStandbyNames.isFencingValue(names));

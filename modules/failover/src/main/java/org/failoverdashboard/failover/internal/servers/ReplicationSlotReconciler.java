@@ -167,7 +167,7 @@ public final class ReplicationSlotReconciler {
     Cluster cluster = observed.observations().cluster();
     List<Node> respondingNodes =
         monitoring.cluster(cluster.id()).stream()
-            .flatMap(seen -> seen.observations().nodes().stream())
+            .flatMap(observation -> observation.observations().nodes().stream())
             .filter(node -> node.current().isPresent())
             .map(node -> node.node())
             .toList();

@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import static org.failoverdashboard.common.postgres.AlterSystem.RELOAD;
+import static org.failoverdashboard.common.postgres.AlterSystem.RELOAD_SQL;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.escapeLiteral;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.parseLsn;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
@@ -158,7 +158,7 @@ final class WalReceiverControl {
         sql.run(
             standby,
             connection ->
-                readStatus(connection, AlterSystem.statement("primary_conninfo", ""), RELOAD));
+                readStatus(connection, AlterSystem.statement("primary_conninfo", ""), RELOAD_SQL));
     long deadline = time.nanoTime() + timeout.toNanos();
     while (!detachStatus.isSettled()
         && !detachStatus.paused()

@@ -19,29 +19,29 @@ import org.junit.jupiter.api.Test;
 class RegionMoveAdmissionIT extends MovedClusters {
   @Test
   void clientKeyDoesNotPreemptASwitchover() throws SQLException {
-    UUID move = startMove(Kind.EVACUATE);
-    UUID forged =
+    UUID moveId = startMove(Kind.EVACUATE);
+    UUID forgedId =
         operations.submit(
             new OperationService.Request("c1", Operation.Kind.SWITCHOVER, null, List.of(), "mine"),
             ANN,
-            "move " + move + " " + clusterId(1) + " 1");
+            "move " + moveId + " " + clusterId(1) + " 1");
     endOperation(1, "REFUSED", homeNodeId(1));
-    assertThat(states(move)).containsOnly(State.WAITING);
+    assertThat(states(moveId)).containsOnly(State.WAITING);
 
     executor.reconcile();
 
-    assertThat(operationId(move, 1)).isNotEqualTo(forged);
+    assertThat(operationId(moveId, 1)).isNotEqualTo(forgedId);
   }
 
   @Test
   void clientKeyDoesNotPreemptTheFailbackOfADrill() throws SQLException {
-    UUID drill =
+    UUID drillId =
         moves.begin(
             new RegionMoveService.Request(Kind.EVACUATE, "eu", false, "practice", true),
             ANN,
             Set.of("ann"),
             null);
-    moves.begin(request(Kind.EVACUATE, "ap"), ANN, Set.of("ann"), "back-of-" + drill);
+    moves.begin(request(Kind.EVACUATE, "ap"), ANN, Set.of("ann"), "back-of-" + drillId);
     for (int number = 1; number <= 3; number++) {
       primary(number, remoteNodeId(number));
     }
@@ -53,12 +53,12 @@ class RegionMoveAdmissionIT extends MovedClusters {
 
   @Test
   void pausedMoveRejectsASwitchoverFromAnEarlierRead() {
-    UUID move = startMove(Kind.EVACUATE);
-    moves.setPaused(move, true, ANN);
+    UUID moveId = startMove(Kind.EVACUATE);
+    moves.setPaused(moveId, true, ANN);
 
     Submission submission =
         operations.submitFor(
-            new OperationParent(OperationParent.Type.MOVE, move, 1),
+            new OperationParent(OperationParent.Type.MOVE, moveId, 1),
             new OperationService.Request("c1", Operation.Kind.SWITCHOVER, null, List.of(), "racks"),
             ANN,
             Set.of());
@@ -69,13 +69,13 @@ class RegionMoveAdmissionIT extends MovedClusters {
 
   @Test
   void formerLeaderDoesNotFailBackALaterEvacuation() throws SQLException {
-    UUID drill =
+    UUID drillId =
         moves.begin(
             new RegionMoveService.Request(Kind.EVACUATE, "eu", false, "practice", true),
             ANN,
             Set.of("ann"),
             null);
-    RegionMoveStore.Stored staleRead = move(drill);
+    RegionMoveStore.Stored staleRead = move(drillId);
     moves.failBack(staleRead);
     assertThat(store.closedRegions()).isEmpty();
     startMove(Kind.EVACUATE);

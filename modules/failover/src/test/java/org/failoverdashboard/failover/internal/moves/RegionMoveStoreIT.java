@@ -222,8 +222,8 @@ class RegionMoveStoreIT extends ThreeClusters {
     UUID id = record(entry(Kind.EVACUATE, "key"));
 
     assertThat(record(entry(Kind.EVACUATE, "key"))).isEqualTo(id);
-    assertThat(store.findRepeated(new IdempotentRequest(ANN, "key", "EVACUATE"))).contains(id);
-    assertThatThrownBy(() -> store.findRepeated(new IdempotentRequest(ANN, "key", "another")))
+    assertThat(store.findDuplicate(new IdempotentRequest(ANN, "key", "EVACUATE"))).contains(id);
+    assertThatThrownBy(() -> store.findDuplicate(new IdempotentRequest(ANN, "key", "another")))
         .isInstanceOf(InventoryConflictException.class);
   }
 

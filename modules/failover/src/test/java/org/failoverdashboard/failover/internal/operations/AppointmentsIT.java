@@ -71,7 +71,7 @@ class AppointmentsIT extends LeaderClusterFixture {
 
   @Test
   void submitsOnceWithinTheWindow() throws SQLException {
-    ScheduledSwitchoverStore store = new ScheduledSwitchoverStore(audited());
+    ScheduledSwitchoverStore store = new ScheduledSwitchoverStore(auditedDatabase());
     UUID futureId = scheduleSwitchover(store, 10, 20);
     assertThat(store.read(ScheduledSwitchoverStore.PENDING_CLAUSE).getFirst().window())
         .isEqualTo(ScheduleDecision.Window.AHEAD);
@@ -108,7 +108,7 @@ class AppointmentsIT extends LeaderClusterFixture {
 
   @Test
   void staleReadDoesNotSubmitACanceledSwitchover() throws SQLException {
-    ScheduledSwitchoverStore store = new ScheduledSwitchoverStore(audited());
+    ScheduledSwitchoverStore store = new ScheduledSwitchoverStore(auditedDatabase());
     UUID id = scheduleSwitchover(store, -1, 20);
     assertThatThrownBy(() -> scheduleSwitchover(store, 30, 40))
         .isInstanceOf(InventoryConflictException.class)
@@ -124,7 +124,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   @Test
   void clientKeyDoesNotPreemptAScheduledSwitchover() throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(audited()), -1, 20);
+    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(auditedDatabase()), -1, 20);
     operationService()
         .submit(switchoverRequest("heir", "a new kernel"), ADMIN, "appointment " + id);
     control.execute("update operation set ended_at = clock_timestamp(), ended_as = 'REFUSED'");
@@ -143,17 +143,17 @@ class AppointmentsIT extends LeaderClusterFixture {
     SwitchoverScheduler.Request request =
         new SwitchoverScheduler.Request(
             "orders", "heir", time.now().plusSeconds(3600), Duration.ofHours(1), "tonight");
-    UUID byUser = scheduler.schedule(request, Actor.person("home"), Set.of("home"), "key");
-    scheduler.cancel(byUser, ADMIN, "not tonight");
+    UUID userScheduleId = scheduler.schedule(request, Actor.person("home"), Set.of("home"), "key");
+    scheduler.cancel(userScheduleId, ADMIN, "not tonight");
 
     assertThat(scheduler.schedule(request, Actor.rule("home"), Set.of(), "key"))
-        .isNotEqualTo(byUser);
+        .isNotEqualTo(userScheduleId);
   }
 
   @Test
   void retriesARefusalWithinTheWindow() throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(audited()), -1, 20);
+    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(auditedDatabase()), -1, 20);
     scheduler.reconcile();
     assertThat(state(scheduler, id)).isEqualTo(ScheduledSwitchover.State.KEPT);
     lease.renew();
@@ -183,7 +183,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   void doesNotRepeatAfterTheControlDatabaseLosesTheRecord()
       throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(audited()), -1, 20);
+    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(auditedDatabase()), -1, 20);
     scheduler.reconcile();
     startedOperations.add(repository().pendingOperations().getFirst().id());
     control.execute(
@@ -199,7 +199,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   @Test
   void reportsTheLastRefusalWhenTheWindowEnds() throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(audited()), -1, 20);
+    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(auditedDatabase()), -1, 20);
     scheduler.reconcile();
     repository()
         .recordResult(
@@ -217,7 +217,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   @Test
   void cancelsAfterARollback() throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(audited()), -1, 20);
+    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(auditedDatabase()), -1, 20);
     scheduler.reconcile();
     lease.renew();
     FailoverClaim claim = claim(repository().pendingOperations().getFirst().id());
@@ -242,7 +242,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   @Test
   void retriesAnExpiredOperationUntilTheWindowEnds() throws SQLException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(audited()), -1, 20);
+    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(auditedDatabase()), -1, 20);
     scheduler.reconcile();
     String expireSql = "update operation set expires_at = clock_timestamp() - interval '11 s'";
     control.execute(expireSql);
@@ -266,7 +266,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   @Test
   void cancelsWhenTheRequesterLosesPermission() throws SQLException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> false);
-    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(audited()), -1, 20);
+    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(auditedDatabase()), -1, 20);
     String reason = "admin scheduled it, but no longer has permission to switch over orders";
 
     scheduler.reconcile();
@@ -382,7 +382,7 @@ class AppointmentsIT extends LeaderClusterFixture {
         lease,
         operationService(),
         switchoverPermission,
-        new ScheduledSwitchoverStore(audited()),
+        new ScheduledSwitchoverStore(auditedDatabase()),
         emitter,
         this.time,
         startedOperations::contains);

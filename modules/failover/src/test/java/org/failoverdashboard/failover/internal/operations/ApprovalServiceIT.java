@@ -256,8 +256,8 @@ class ApprovalServiceIT extends OneCluster {
   private DefaultApprovalService approvalService() {
     return new DefaultApprovalService(
         operationService(),
-        new OperationReader(audited()),
-        new ApprovalStore(audited()),
+        new OperationReader(auditedDatabase()),
+        new ApprovalStore(auditedDatabase()),
         emitter(),
         () -> {});
   }
@@ -267,13 +267,13 @@ class ApprovalServiceIT extends OneCluster {
         new FixedInventory(ORDERS_CLUSTER),
         new OperationValidator(Set.of("cool-down")),
         (cluster, request, checked, actor) -> decision(),
-        new OperationStore(audited()),
-        new OperationReader(audited()),
+        new OperationStore(auditedDatabase()),
+        new OperationReader(auditedDatabase()),
         emitter(),
         () -> {});
   }
 
-  private AuditedDatabase audited() {
+  private AuditedDatabase auditedDatabase() {
     return new AuditedDatabase(database, eventStore, emitter());
   }
 

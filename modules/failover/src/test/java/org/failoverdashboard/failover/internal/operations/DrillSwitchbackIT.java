@@ -80,7 +80,7 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
   void waitsForARollingRestart() throws SQLException, FailoverLogException {
     runDrill();
     control.execute("update failover set rejoined_at = clock_timestamp()");
-    rollingRestart();
+    insertRollingRestart();
 
     drillSwitchback().submitDue(Set.of());
     assertThat(repository().pendingOperations()).isEmpty();
@@ -92,7 +92,7 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
 
   @Test
   void clientKeyDoesNotSuppressTheSwitchback() throws SQLException, FailoverLogException {
-    runDrill("move " + regionDrill() + " " + CLUSTER + " 1");
+    runDrill("move " + insertRegionDrill() + " " + CLUSTER + " 1");
     control.execute("update failover set rejoined_at = clock_timestamp()");
 
     drillSwitchback().submitDue(Set.of());
@@ -102,7 +102,7 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
 
   @Test
   void skipsClustersOfARegionDrill() throws SQLException, FailoverLogException {
-    OperationParent move = new OperationParent(OperationParent.Type.MOVE, regionDrill(), 1);
+    OperationParent move = new OperationParent(OperationParent.Type.MOVE, insertRegionDrill(), 1);
     Request request = new Request("orders", Kind.DRILL, "heir", List.of(), "to see it");
     complete(
         claim(
@@ -118,7 +118,7 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
     assertThat(repository().pendingOperations()).as("without its parent").hasSize(1);
   }
 
-  private UUID regionDrill() throws SQLException {
+  private UUID insertRegionDrill() throws SQLException {
     UUID moveId = UUID.randomUUID();
     Sql.update(
         database,
@@ -154,6 +154,6 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
             candidate.id(),
             false,
             0);
-    return new DrillSwitchback(audited(), operationService(afterDrill), lease);
+    return new DrillSwitchback(auditedDatabase(), operationService(afterDrill), lease);
   }
 }

@@ -111,12 +111,12 @@ class OperationParentMigrationIT {
 
   private void insertOperations(Connection connection) throws SQLException {
     String moveKey = "move " + MOVE + " " + CLUSTER + " ";
-    String evacuating = "evacuating eu: racks";
-    insert(connection, "ann", moveKey + 1, evacuating, null, "MOVE " + MOVE + " 1");
-    insert(connection, "ann", moveKey + 2, evacuating, null, "MOVE " + MOVE + " 2");
+    String evacuationReason = "evacuating eu: racks";
+    insert(connection, "ann", moveKey + 1, evacuationReason, null, "MOVE " + MOVE + " 1");
+    insert(connection, "ann", moveKey + 2, evacuationReason, null, "MOVE " + MOVE + " 2");
     insert(connection, "ann", moveKey + 3, "another reason", null, "");
-    insert(connection, "bob", moveKey + 3, evacuating, null, "");
-    insert(connection, "ann", moveKey + 4, evacuating, null, "");
+    insert(connection, "bob", moveKey + 3, evacuationReason, null, "");
+    insert(connection, "ann", moveKey + 4, evacuationReason, null, "");
 
     insert(
         connection,
@@ -138,19 +138,19 @@ class OperationParentMigrationIT {
     insert(connection, "bob", "appointment " + SCHEDULE, "kernel", null, "");
     insert(connection, "ann", "appointment " + PENDING_SCHEDULE, "kernel", null, "");
 
-    UUID drill = insert(connection, "ann", "move it", "practice", null, "");
-    insert(connection, "ann", "back-of-" + drill, "practice", null, "");
-    UUID switchback = new UUID(3, 1);
-    expectedParents.put(switchback, "DRILL " + drill + " 1");
+    UUID drillId = insert(connection, "ann", "move it", "practice", null, "");
+    insert(connection, "ann", "back-of-" + drillId, "practice", null, "");
+    UUID switchbackId = new UUID(3, 1);
+    expectedParents.put(switchbackId, "DRILL " + drillId + " 1");
     Sql.update(
         connection,
         """
         insert into operation (id, cluster_id, kind, reason, ordered_kind, ordered_by, expires_at, request_digest)
         values (?, ?, 'DRILL', 'back after the drill: practice', 'person', 'ann', now(), ?)
         """,
-        switchback,
+        switchbackId,
         CLUSTER,
-        "back-of-" + drill);
+        "back-of-" + drillId);
   }
 
   private UUID insert(

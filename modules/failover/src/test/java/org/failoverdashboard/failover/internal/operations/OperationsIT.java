@@ -373,7 +373,7 @@ class OperationsIT extends LeaderClusterFixture {
 
   @Test
   void clientKeyDoesNotBypassTheRollingRestartLock() throws SQLException {
-    String key = rollingRestart() + "/2026-01-01T00:00:00Z";
+    String key = insertRollingRestart() + "/2026-01-01T00:00:00Z";
 
     assertThatThrownBy(
             () -> operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, key))
@@ -383,7 +383,7 @@ class OperationsIT extends LeaderClusterFixture {
 
   @Test
   void rollingRestartAdmitsItsOwnSwitchoverOnceUntilItIsCanceled() throws SQLException {
-    UUID job = rollingRestart();
+    UUID job = insertRollingRestart();
     UUID first = submitFor(job, 1).id();
     assertThat(first).isNotNull();
     control.execute(

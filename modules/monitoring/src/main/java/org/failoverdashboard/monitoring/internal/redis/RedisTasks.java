@@ -25,12 +25,12 @@ class RedisTasks {
       RedisLiveStore store, LiveClusterViews live, PeerViewCache peerViews, Inventory inventory) {
     RoundRobinBatcher batcher = new RoundRobinBatcher(BATCHES);
     store.start();
-    PeriodicTask.Action renew =
+    PeriodicTask.Action renewAction =
         () -> {
           store.ensureSubscribed(peerViews::onMessage, inventory::refresh);
           batcher.next(live.clusters(), ClusterView::id).forEach(store::renew);
         };
-    return new PeriodicTask("renew-live-state", INTERVAL, renew)
+    return new PeriodicTask("renew-live-state", INTERVAL, renewAction)
         .atStartup()
         .triggeredBy(Trigger.VIRTUAL_THREAD)
         .onStop(store::close);

@@ -196,7 +196,7 @@ public final class InstanceCrashTrial {
             "select id from event where type = 'incident.note_added'",
             row -> row.getObject(1, UUID.class));
     Set<UUID> distinctIds = new HashSet<>(storedIds);
-    long missing = acknowledged.stream().filter(id -> !distinctIds.contains(id)).count();
-    return new Counted(storedIds.size(), missing, storedIds.size() - distinctIds.size());
+    long missingCount = acknowledged.stream().filter(id -> !distinctIds.contains(id)).count();
+    return new Counted(storedIds.size(), missingCount, storedIds.size() - distinctIds.size());
   }
 }

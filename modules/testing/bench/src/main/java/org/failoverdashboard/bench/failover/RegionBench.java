@@ -44,7 +44,7 @@ public final class RegionBench {
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(25);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
-  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final Duration MAX_DURATION = Duration.ofMinutes(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /** The writers write so long before each event. */
@@ -247,9 +247,13 @@ public final class RegionBench {
   }
 
   private void await(String description, BooleanSupplier condition) {
-    if (!commandContext.await(LIMIT, POLL_INTERVAL, condition)) {
+    if (!commandContext.await(MAX_DURATION, POLL_INTERVAL, condition)) {
       throw new LauncherException(
-          "Timed out after " + LIMIT.toMinutes() + " minutes waiting for " + description + ".");
+          "Timed out after "
+              + MAX_DURATION.toMinutes()
+              + " minutes waiting for "
+              + description
+              + ".");
     }
   }
 }

@@ -199,7 +199,7 @@ public final class SimulatedInstance {
             () -> monitoringService.observations(cluster.id()),
             cluster.policy(),
             new SimulatedWriteProbe(process, connections),
-            (node, check) -> monitoringService.checked(cluster.id(), node, check),
+            (node, check) -> monitoringService.reportWriteCheck(cluster.id(), node, check),
             process.time());
     process.start("write-" + cluster.name(), writes::run);
     process.start(

@@ -91,7 +91,7 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
     }
   }
 
-  void checked(ClusterId cluster, Node node, WriteCheck check) {
+  void reportWriteCheck(ClusterId cluster, Node node, WriteCheck check) {
     findMonitor(cluster).ifPresent(monitor -> monitor.recordWriteCheck(node.id(), check));
   }
 

@@ -136,10 +136,10 @@ record SimulatedNodeOperations(
   @Override
   public WriteDurability verifyWrite(Node primary, boolean standbys, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    return withSession(primary, timeout, session -> prove(session, standbys, timeout));
+    return withSession(primary, timeout, session -> verifyWrites(session, standbys, timeout));
   }
 
-  private WriteDurability prove(ServerSession session, boolean standbys, Duration timeout)
+  private WriteDurability verifyWrites(ServerSession session, boolean standbys, Duration timeout)
       throws NodeException, InterruptedException {
     session.call(timeout, server -> recordStep(FailoverStep.PROVE, server));
     if (standbys) {

@@ -75,8 +75,8 @@ final class SimulatedWriteProbe implements WriteProbe.Connection {
     public boolean endedWithin(Duration timeout) throws InterruptedException {
       try {
         return commit.await(timeout);
-      } catch (NodeException failed) {
-        failure = failed;
+      } catch (NodeException error) {
+        failure = error;
         return true;
       }
     }
@@ -100,16 +100,16 @@ final class SimulatedWriteProbe implements WriteProbe.Connection {
 
     @Override
     public WriteCheck.Result result() throws NodeException {
-      NodeException failed = failure;
-      if (failed == null) {
+      NodeException error = failure;
+      if (error == null) {
         return new WriteCheck.Accepted(Duration.ofNanos(process.time().nanoTime() - startNanos));
       }
-      if (failed.kind() != FailureKind.ERROR) {
-        throw failed;
+      if (error.kind() != FailureKind.ERROR) {
+        throw error;
       }
       return cancelled
           ? new WriteCheck.Unconfirmed()
-          : new WriteCheck.Refused("25006", failed.detail());
+          : new WriteCheck.Refused("25006", error.detail());
     }
   }
 }

@@ -15,23 +15,23 @@ record ActualClusterState(SimulationRun simulationRun, ClusterSpec spec) {
     return simulationRun.scheduler().now();
   }
 
-  Cluster recorded() {
+  Cluster recordedCluster() {
     return simulationRun.recorded(spec);
   }
 
-  boolean intended(FailoverStep step, NodeId node) {
+  boolean hasIntent(FailoverStep step, NodeId node) {
     return simulationRun
         .statements()
         .intended(simulationRun.tables(), spec.cluster().id(), step, node);
   }
 
   /** Counts the failovers of this cluster that are in progress. */
-  int running() {
+  int countRunningFailovers() {
     return simulationRun.statements().runningOf(simulationRun.tables(), spec.cluster().id());
   }
 
   /** Whether a failover that replaces this primary is in progress. */
-  boolean replacing(NodeId primary) {
+  boolean isBeingReplaced(NodeId primary) {
     return simulationRun.statements().replacing(simulationRun.tables(), primary);
   }
 
@@ -43,7 +43,7 @@ record ActualClusterState(SimulationRun simulationRun, ClusterSpec spec) {
    * A standby that has streamed from that primary for long without a break, and reached the
    * observer as long; empty when there is none.
    */
-  String witnessAgainst(SimulatedServer primary, String instanceName) {
+  String findWitness(SimulatedServer primary, String instanceName) {
     String host = instanceName.substring(0, instanceName.indexOf('#'));
     boolean stablyHealthy = isStable(primary) && primary.takesWrites() && !primary.wedged();
     return !stablyHealthy

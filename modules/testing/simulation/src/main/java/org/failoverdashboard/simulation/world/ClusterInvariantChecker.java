@@ -123,7 +123,7 @@ final class ClusterInvariantChecker {
 
   /** After every event. */
   void check() {
-    Cluster now = actual.recorded();
+    Cluster now = actual.recordedCluster();
     if (now != recordedCluster && now.term() < recordedCluster.term()) {
       throw new InvariantViolation(
           "terms-grow", "term " + now.term() + " follows " + recordedCluster.term());
@@ -165,7 +165,7 @@ final class ClusterInvariantChecker {
       throw new InvariantViolation("terms-grow", "term " + newTerm + " follows " + term);
     }
     term = newTerm;
-    if (actual.running() > 1) {
+    if (actual.countRunningFailovers() > 1) {
       throw new InvariantViolation(
           "one-failover", "term " + newTerm + " began before the last had ended");
     }
@@ -175,7 +175,7 @@ final class ClusterInvariantChecker {
     }
     SimulatedServer oldPrimary = actual.server(name(preFailoverTopology.oldPrimary()));
     String witness =
-        needsProof(preFailoverTopology) ? actual.witnessAgainst(oldPrimary, instanceName) : "";
+        needsProof(preFailoverTopology) ? actual.findWitness(oldPrimary, instanceName) : "";
     if (!witness.isEmpty()) {
       throw new InvariantViolation(
           "evidence",
@@ -205,7 +205,7 @@ final class ClusterInvariantChecker {
     requireFaultInjected(step + " was done to " + server.name());
     Node node = node(server);
     boolean releasesPrimary = step == FailoverStep.RELEASE && node.id().equals(publishedPrimary);
-    if (!releasesPrimary && !actual.intended(step, node.id())) {
+    if (!releasesPrimary && !actual.hasIntent(step, node.id())) {
       throw new InvariantViolation(
           "intent-first", step + " of " + server.name() + " was never intended");
     }
@@ -216,12 +216,12 @@ final class ClusterInvariantChecker {
     requireFaultInjected(server.name() + " was fenced");
     requireNotInMaintenance("fencing", server);
     Node node = node(server);
-    if (!actual.intended(FailoverStep.FENCE, node.id())) {
+    if (!actual.hasIntent(FailoverStep.FENCE, node.id())) {
       throw new InvariantViolation(
           "intent-first", "fencing of " + server.name() + " was never intended");
     }
-    boolean primary = node.id().equals(actual.recorded().primary());
-    if (primary && !actual.replacing(node.id())) {
+    boolean primary = node.id().equals(actual.recordedCluster().primary());
+    if (primary && !actual.isBeingReplaced(node.id())) {
       throw new InvariantViolation(
           "primary-kept", "the published primary " + server.name() + " was fenced");
     }
@@ -235,7 +235,7 @@ final class ClusterInvariantChecker {
   void onRejoinStarted(SimulatedServer server) {
     requireFaultInjected(server.name() + " is made a standby");
     restoredServers.remove(server);
-    boolean primary = node(server).id().equals(actual.recorded().primary());
+    boolean primary = node(server).id().equals(actual.recordedCluster().primary());
     if (primary && server == lastPromoted && server.takesWrites()) {
       throw new InvariantViolation(
           "primary-kept", "the primary " + server.name() + " was made a standby");
@@ -317,7 +317,7 @@ final class ClusterInvariantChecker {
   /** As the records have it now: an operator may have changed it. */
   private Node node(SimulatedServer server) {
     return actual
-        .recorded()
+        .recordedCluster()
         .node(server.name())
         .or(() -> spec.cluster().node(server.name()))
         .orElseThrow();
