@@ -37,7 +37,7 @@ class ErrorGroupsTest {
     assertThat(group.count()).isEqualTo(5);
     assertThat(group.message()).isEqualTo("Look 4");
     assertThat(group.cause()).isEqualTo("java.lang.ArithmeticException");
-    assertThat(group.place()).isEqualTo("ErrorGroupsTest.broken");
+    assertThat(group.place()).isEqualTo("ErrorGroupsTest.nestedException");
     assertThat(group.firstAt()).isEqualTo(NOON);
     assertThat(group.lastAt()).isEqualTo(NOON.plusSeconds(4));
   }

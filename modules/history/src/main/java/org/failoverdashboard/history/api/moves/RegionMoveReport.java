@@ -105,14 +105,14 @@ public record RegionMoveReport(
       if (Boolean.FALSE.equals(lossExcluded) || Boolean.FALSE.equals(laterOutage.lossExcluded)) {
         return false;
       }
-      if (lacksLossAssessment() || laterOutage.lacksLossAssessment()) {
+      if (isUnjudged() || laterOutage.isUnjudged()) {
         return null;
       }
       return lossExcluded == null ? laterOutage.lossExcluded : lossExcluded;
     }
 
-    /** Returns whether a promotion happened without a recorded loss assessment. */
-    private boolean lacksLossAssessment() {
+    /** Whether a promotion has no loss assessment. The OpenAPI document has published this name. */
+    private boolean isUnjudged() {
       return writableAt != null && lossExcluded == null;
     }
   }
