@@ -97,14 +97,19 @@ public final class FailoverLifecycle {
   public void stop() {
     supervisors.stopDispatching();
     hooks.stop();
+    boolean interrupted = false;
     try {
       awaitSupervisors();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
+    } catch (InterruptedException e) {
+      interrupted = true;
     }
     supervisors.stopAll();
     clients.stop();
     runner("release-lease", lease::release).runOnce();
+    // Only now, because an interrupted thread runs no task.
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /**

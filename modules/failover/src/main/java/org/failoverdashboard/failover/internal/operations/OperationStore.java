@@ -103,7 +103,9 @@ public final class OperationStore {
       OperationService.Request request,
       IdempotentRequest idempotency,
       @Nullable OperationParent parent) {
-    return database.call(connection -> findDuplicate(connection, request, idempotency, parent));
+    return parent == null && idempotency.key() == null
+        ? Optional.empty()
+        : database.call(connection -> findDuplicate(connection, request, idempotency, parent));
   }
 
   private static Optional<UUID> findDuplicate(
