@@ -118,7 +118,7 @@ final class ModulesTest {
   }
 
   @Test
-  void theCoreIsPureJava() {
+  void coreModuleHasNoFrameworkDependencies() {
     classes()
         .that()
         .resideInAPackage(ROOT_PACKAGE + "core..")

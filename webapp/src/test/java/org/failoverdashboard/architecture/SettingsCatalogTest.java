@@ -28,7 +28,7 @@ class SettingsCatalogTest {
   private record Injection(String location, Setting setting, JavaType type) {}
 
   @Test
-  void onlySettingValuesUsesMicroProfileConfig() {
+  void onlySettingValuesClassUsesMicroProfileConfig() {
     noClasses()
         .that()
         .doNotBelongToAnyOf(SettingValues.class)

@@ -46,7 +46,7 @@ class SettingsDocumentTest {
   }
 
   @Test
-  void referenceMatchesTheCatalog() throws IOException {
+  void settingsReferenceMatchesCatalog() throws IOException {
     String page = Files.readString(REFERENCE);
     for (Section section : SECTIONS) {
       String marker = "<!-- generated: " + section.title() + " -->";

@@ -19,19 +19,19 @@ class SharedMechanismsTest {
   private static final Path REPOSITORY = Path.of(System.getProperty("failover.repository", ".."));
 
   @Test
-  void oneClassManagesTransactions() throws IOException {
+  void onlyOneClassManagesTransactions() throws IOException {
     assertThat(sourcesMatching("\\.setAutoCommit\\(|(?i:connection|session)\\.commit\\(\\)"))
         .containsExactly("Transactions.java");
   }
 
   /** Statements that are shown to users as advice are in upper case. */
   @Test
-  void oneClassBuildsAlterSystemStatements() throws IOException {
+  void onlyOneClassBuildsAlterSystemStatements() throws IOException {
     assertThat(sourcesMatching("alter system (set|reset) ")).containsExactly("AlterSystem.java");
   }
 
   @Test
-  void oneClassCreatesHttpClients() throws IOException {
+  void onlyOneClassCreatesHttpClients() throws IOException {
     assertThat(sourcesMatching("\\bHttpClient(\\.|::)new"))
         .containsExactly("BoundedHttpClient.java");
   }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ApiClient {
   private static final String API_PREFIX = "/api/v1";
-  private static final String JSON = "application/json";
+  private static final String JSON_MEDIA_TYPE = "application/json";
   private static final int CONNECT_TIMEOUT_MS = 10_000;
   private static final int HEALTH_TIMEOUT_MS = 10_000;
   private static final int READ_TIMEOUT_MS = 30_000;
@@ -36,8 +36,8 @@ public final class ApiClient {
 
   private final String baseUrl;
   private final Supplier<String> authorization;
-  private final @Nullable SSLSocketFactory tls;
-  private final Supplier<UUID> requestIds;
+  private final @Nullable SSLSocketFactory sslSocketFactory;
+  private final Supplier<UUID> requestIdSupplier;
 
   private record Reply(int status, String body, @Nullable String etag) {}
 
@@ -49,12 +49,12 @@ public final class ApiClient {
   ApiClient(
       URI baseUrl,
       Supplier<String> authorization,
-      @Nullable SSLSocketFactory tls,
-      Supplier<UUID> requestIds) {
+      @Nullable SSLSocketFactory sslSocketFactory,
+      Supplier<UUID> requestIdSupplier) {
     this.baseUrl = baseUrl.toString().replaceFirst("(/api/v1)?/*$", "");
     this.authorization = authorization;
-    this.tls = tls;
-    this.requestIds = requestIds;
+    this.sslSocketFactory = sslSocketFactory;
+    this.requestIdSupplier = requestIdSupplier;
   }
 
   /** Joins path segments, so that a name cannot address another resource. */
@@ -70,20 +70,20 @@ public final class ApiClient {
   }
 
   public JsonNode get(String path) {
-    return parseJson(get(path, JSON));
+    return parseJson(get(path, JSON_MEDIA_TYPE));
   }
 
   public String get(String path, String mediaType) {
-    return requireSuccess(read(path, mediaType));
+    return requireSuccess(sendGet(path, mediaType));
   }
 
   /** Returns empty if the resource does not exist. */
   public Optional<JsonNode> find(String path) {
-    Reply reply = read(path, JSON);
+    Reply reply = sendGet(path, JSON_MEDIA_TYPE);
     return reply.status() == 404 ? Optional.empty() : Optional.of(parseJson(requireSuccess(reply)));
   }
 
-  private Reply read(String path, String mediaType) {
+  private Reply sendGet(String path, String mediaType) {
     return send(
         API_PREFIX + path,
         READ_TIMEOUT_MS,
@@ -94,18 +94,18 @@ public final class ApiClient {
   }
 
   public JsonNode put(String path, JsonNode body) {
-    return write("PUT", path, JSON, body.toString().getBytes(UTF_8), null);
+    return write("PUT", path, JSON_MEDIA_TYPE, body.toString().getBytes(UTF_8), null);
   }
 
   /** Changes some fields of a resource. Fails if another user changes it meanwhile. */
   public JsonNode update(String path, ObjectNode fields) {
-    Reply current = read(path, JSON);
+    Reply current = sendGet(path, JSON_MEDIA_TYPE);
     JsonNode updated = ((ObjectNode) parseJson(requireSuccess(current))).setAll(fields);
-    return write("PUT", path, JSON, updated.toString().getBytes(UTF_8), current.etag());
+    return write("PUT", path, JSON_MEDIA_TYPE, updated.toString().getBytes(UTF_8), current.etag());
   }
 
   public JsonNode post(String path, JsonNode body) {
-    return post(path, JSON, body.toString().getBytes(UTF_8));
+    return post(path, JSON_MEDIA_TYPE, body.toString().getBytes(UTF_8));
   }
 
   public JsonNode post(String path, String mediaType, byte[] body) {
@@ -113,7 +113,7 @@ public final class ApiClient {
   }
 
   public void delete(String path) {
-    write("DELETE", path, JSON, new byte[0], null);
+    write("DELETE", path, JSON_MEDIA_TYPE, new byte[0], null);
   }
 
   private JsonNode write(
@@ -127,7 +127,7 @@ public final class ApiClient {
               connection.setRequestProperty("Content-Type", mediaType);
               // HttpURLConnection repeats a request if the connection closes before the
               // response.
-              connection.setRequestProperty("Idempotency-Key", requestIds.get().toString());
+              connection.setRequestProperty("Idempotency-Key", requestIdSupplier.get().toString());
               if (etag != null) {
                 connection.setRequestProperty("If-Match", etag);
               }
@@ -151,13 +151,13 @@ public final class ApiClient {
     try {
       HttpURLConnection connection =
           (HttpURLConnection) URI.create(baseUrl + path).toURL().openConnection();
-      if (tls != null && connection instanceof HttpsURLConnection httpsConnection) {
-        httpsConnection.setSSLSocketFactory(tls);
+      if (sslSocketFactory != null && connection instanceof HttpsURLConnection httpsConnection) {
+        httpsConnection.setSSLSocketFactory(sslSocketFactory);
       }
       connection.setInstanceFollowRedirects(false);
       connection.setConnectTimeout(CONNECT_TIMEOUT_MS);
       connection.setReadTimeout(timeoutMs);
-      connection.setRequestProperty("Accept", JSON);
+      connection.setRequestProperty("Accept", JSON_MEDIA_TYPE);
       request.write(connection);
       int status = connection.getResponseCode();
       try (InputStream body =

@@ -109,7 +109,7 @@ public final class Cli {
       }
       return ExitStatus.OK.code();
     } catch (ParameterException e) {
-      terminal.printError(usageError(e));
+      terminal.printError(formatUsageError(e));
       return ExitStatus.USAGE.code();
     } catch (ClientException e) {
       terminal.printError(String.valueOf(e.getMessage()));
@@ -153,13 +153,13 @@ public final class Cli {
     }
   }
 
-  private static String usageError(ParameterException error) {
+  private static String formatUsageError(ParameterException error) {
     CommandLine command = error.getCommandLine();
     String message = error.getMessage();
     if (error instanceof UnmatchedArgumentException unmatched
         && !unmatched.getUnmatched().isEmpty()) {
       // Omits the value of an unknown option, which may be a secret.
-      String argument = unmatched.getUnmatched().getFirst().replaceFirst("=.*", "");
+      String unmatchedArgument = unmatched.getUnmatched().getFirst().replaceFirst("=.*", "");
       String problem =
           command.getSubcommands().isEmpty() ? "Unexpected argument" : "Unknown command";
       List<String> suggestions = unmatched.getSuggestions();
@@ -167,7 +167,7 @@ public final class Cli {
           "%s '%s'.%s"
               .formatted(
                   unmatched.isUnknownOption() ? "Unknown option" : problem,
-                  argument,
+                  unmatchedArgument,
                   suggestions.isEmpty()
                       ? ""
                       : " Did you mean " + String.join(" or ", suggestions) + "?");

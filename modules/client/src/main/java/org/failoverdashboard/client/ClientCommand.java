@@ -30,9 +30,9 @@ public abstract class ClientCommand {
   /** Runs the command and returns its exit code. */
   public final int execute(ClientEnvironment environment) {
     Terminal terminal = environment.terminal();
-    boolean json = output == null ? defaultsToJson(terminal) : output == OutputFormat.JSON;
+    boolean jsonOutput = output == null ? defaultsToJson(terminal) : output == OutputFormat.JSON;
     return run(new ClientSession(
-            connection.connect(environment), terminal, environment.time(), json))
+            connection.connect(environment), terminal, environment.time(), jsonOutput))
         .code();
   }
 

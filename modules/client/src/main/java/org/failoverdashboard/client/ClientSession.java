@@ -37,9 +37,9 @@ public record ClientSession(ApiClient api, Terminal terminal, Time time, boolean
 
   /** Polls every second, and returns whether the condition held before the timeout. */
   public boolean await(Duration timeout, BooleanSupplier condition) {
-    long start = time.nanoTime();
+    long startNanos = time.nanoTime();
     while (!condition.getAsBoolean()) {
-      if (time.nanoTime() - start > timeout.toNanos()) {
+      if (time.nanoTime() - startNanos > timeout.toNanos()) {
         return false;
       }
       sleep(Duration.ofSeconds(1));

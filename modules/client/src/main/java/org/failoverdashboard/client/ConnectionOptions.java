@@ -67,7 +67,7 @@ final class ConnectionOptions {
         remoteUrl.orElse(environment.localUrl()),
         () -> {
           if (authorization == null) {
-            authorization = authorization(environment, remoteUrl);
+            authorization = authorizationHeader(environment, remoteUrl);
           }
           return authorization;
         },
@@ -93,23 +93,23 @@ final class ConnectionOptions {
         "The server URL must have the form https://HOST[:PORT], without a user or password.");
   }
 
-  private String authorization(ClientEnvironment environment, Optional<URI> remoteUrl) {
+  private String authorizationHeader(ClientEnvironment environment, Optional<URI> remoteUrl) {
     if (remoteUrl.filter(ConnectionOptions::isUnprotected).isPresent()) {
       throw ClientException.usage(
           "Plain HTTP would expose the API key to the network. Use an https:// URL (port 9443 by default).");
     }
-    Optional<String> key =
+    Optional<String> apiKey =
         environment
             .resolve(Objects.toString(keyFile, null), "FAILOVER_API_KEY_FILE")
             .map(ConnectionOptions::readKey)
             .or(() -> environment.resolve(null, "FAILOVER_API_KEY"))
             .map(String::strip);
-    if (key.isPresent()) {
-      if (!key.get().matches("\\p{Graph}+")) {
+    if (apiKey.isPresent()) {
+      if (!apiKey.get().matches("\\p{Graph}+")) {
         throw ClientException.usage(
             "The API key is malformed. Its file or variable must contain only the key, which begins with fdk_.");
       }
-      return "Bearer " + key.get();
+      return "Bearer " + apiKey.get();
     }
     // The local admin password must not reach any other server.
     Optional<String> password =

@@ -32,25 +32,25 @@ public final class JsonTrees {
   /** Returns a missing node if the text is not a JSON object. */
   static JsonNode parse(String text) {
     try (JsonParser parser = JSON_FACTORY.createParser(text)) {
-      return parser.nextToken() == JsonToken.START_OBJECT ? read(parser) : NODES.missingNode();
+      return parser.nextToken() == JsonToken.START_OBJECT ? readNode(parser) : NODES.missingNode();
     } catch (IOException e) {
       return NODES.missingNode();
     }
   }
 
-  private static JsonNode read(JsonParser parser) throws IOException {
+  private static JsonNode readNode(JsonParser parser) throws IOException {
     return switch (parser.currentToken()) {
       case START_OBJECT -> {
         ObjectNode object = object();
         while (parser.nextValue() != JsonToken.END_OBJECT) {
-          object.set(parser.currentName(), read(parser));
+          object.set(parser.currentName(), readNode(parser));
         }
         yield object;
       }
       case START_ARRAY -> {
         ArrayNode array = NODES.arrayNode();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-          array.add(read(parser));
+          array.add(readNode(parser));
         }
         yield array;
       }

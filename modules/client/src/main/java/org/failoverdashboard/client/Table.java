@@ -28,17 +28,17 @@ public final class Table {
 
   @Override
   public String toString() {
-    int[] widths = new int[rows.getFirst().size()];
+    int[] columnWidths = new int[rows.getFirst().size()];
     for (List<String> row : rows) {
-      for (int i = 0; i < widths.length; i++) {
-        widths[i] = Math.max(widths[i], row.get(i).length());
+      for (int i = 0; i < columnWidths.length; i++) {
+        columnWidths[i] = Math.max(columnWidths[i], row.get(i).length());
       }
     }
     StringJoiner lines = new StringJoiner("\n");
     for (List<String> row : rows) {
       StringBuilder line = new StringBuilder();
-      for (int i = 0; i < widths.length; i++) {
-        line.append(row.get(i)).repeat(' ', widths[i] - row.get(i).length() + 2);
+      for (int i = 0; i < columnWidths.length; i++) {
+        line.append(row.get(i)).repeat(' ', columnWidths[i] - row.get(i).length() + 2);
       }
       lines.add(line.toString().stripTrailing());
     }

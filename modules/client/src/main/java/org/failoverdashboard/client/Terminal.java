@@ -69,8 +69,8 @@ public record Terminal(InputStream in, PrintStream out, PrintStream err, boolean
     err.flush();
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     try {
-      for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
-        line.write(next);
+      for (int nextByte = in.read(); nextByte >= 0 && nextByte != '\n'; nextByte = in.read()) {
+        line.write(nextByte);
       }
     } catch (IOException e) {
       throw ClientException.usage(noTerminalMessage, e);

@@ -82,7 +82,7 @@ class ChangeCommandsTest extends ClientFixture {
   }
 
   @Test
-  void noWaitReturnsOnceAcceptedAndWaitReconnects() {
+  void noWaitOptionReturnsOnAcceptanceAndWaitCommandReconnects() {
     run(0, "switchover billing -y -r test --no-wait");
     assertThat(requests).hasSize(2);
     assertThat(out).contains("failover wait 1");
@@ -93,7 +93,7 @@ class ChangeCommandsTest extends ClientFixture {
   }
 
   @Test
-  void lostContactIsNotReportedAsFailure() {
+  void lostConnectionIsNotReportedAsOperationFailure() {
     respond("/operations/1", "503 {}");
     run(4, "switchover billing -y -r test");
     assertThat(err).containsOnlyOnce("Retrying").contains("result is unknown");
@@ -103,7 +103,7 @@ class ChangeCommandsTest extends ClientFixture {
   }
 
   @Test
-  void yesDoesNotOverrideAGuard() {
+  void yesOptionDoesNotOverrideAGuard() {
     respond(
         "/clusters/billing/failover",
         "200 {'outcome':'REFUSE','obstacles':[{'lift':'cool-down','risk':'flapping'}]}");
@@ -113,7 +113,7 @@ class ChangeCommandsTest extends ClientFixture {
   }
 
   @Test
-  void losingALogicalSlotNeedsItsOwnOption() {
+  void logicalSlotLossRequiresExplicitOverride() {
     respond(SWITCHOVER_PATH, "200 {'outcome':'REFUSE','obstacles':[{'lift':'logical-slot-loss'}]}");
     run(3, "switchover billing -y -r test");
     assertThat(out).contains("--allow-slot-loss");
@@ -139,7 +139,7 @@ class ChangeCommandsTest extends ClientFixture {
   }
 
   @Test
-  void pausesForADurationAndKeepsTheReasonLiteral() {
+  void pauseCommandSendsEndTimeAndUnchangedReason() {
     respond("/clusters/billing", "200 {}");
     run(0, "pause billing --dry-run");
     assertThat(requests).extracting(Request::line).containsExactly("GET /clusters/billing");
@@ -176,7 +176,7 @@ class ChangeCommandsTest extends ClientFixture {
   }
 
   @Test
-  void appliesOnlyTheConfirmedDifferences(@TempDir Path directory) throws IOException {
+  void appliesOnlyConfirmedInventoryDifferences(@TempDir Path directory) throws IOException {
     String applyCommand =
         "inventory apply --prune " + Files.writeString(directory.resolve("Nodes.CSV"), "a;b");
     String plan = "200 {'changes':[{'what':'cluster','name':'old','action':'deleted'}]}";

@@ -41,7 +41,7 @@ class ConnectionTest extends ClientFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void readsKeyFilesFromWindows(Charset encoding) throws IOException {
+  void readsApiKeyFilesWrittenOnWindows(Charset encoding) throws IOException {
     settings.put("FAILOVER_API_KEY", "fdk_other");
     run(
         0,
@@ -69,7 +69,7 @@ class ConnectionTest extends ClientFixture {
   }
 
   @Test
-  void rejectsRedirectsAndForeignResponses() {
+  void rejectsRedirectsAndResponsesFromOtherApplications() {
     for (String response : List.of("302 moved", "200 <html>", "200 {'open':[")) {
       respond("/alerts", response);
       run(1, "alerts");

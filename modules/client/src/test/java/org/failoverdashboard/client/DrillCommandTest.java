@@ -20,7 +20,7 @@ class DrillCommandTest extends ClientFixture {
 
   @ParameterizedTest
   @CsvSource({"0, COMPLETED", "1, ABANDONED"})
-  void switchbackDecidesTheExitCode(int code, String state) {
+  void switchbackResultDeterminesExitCode(int code, String state) {
     respond(
         "/operations",
         "200 {'items':[" + DRILL_HISTORY,
@@ -33,14 +33,14 @@ class DrillCommandTest extends ClientFixture {
   }
 
   @Test
-  void timeoutBeforeTheSwitchbackIsPending() {
+  void timeoutBeforeSwitchbackReportsDrillAsPending() {
     respond("/operations", "200 {'items':[" + DRILL_HISTORY);
     run(4, "drill b -y -r test --timeout 2s");
     assertThat(out).contains("has not started");
   }
 
   @Test
-  void skippedSwitchbackIsAFailure() {
+  void drillFailsWhenSwitchbackIsSkipped() {
     respond(
         "/operations",
         "200 {'items':[{'id':'2','cluster':'b','kind':'SWITCHOVER'}," + DRILL_HISTORY);

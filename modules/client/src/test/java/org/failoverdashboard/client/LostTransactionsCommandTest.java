@@ -31,7 +31,7 @@ class LostTransactionsCommandTest extends ClientFixture {
   }
 
   @Test
-  void clusterNameSelectsTheUnreviewedLoss() {
+  void clusterNameArgumentSelectsUnreviewedDataLoss() {
     run(0, "lost-transactions b");
     assertThat(out)
         .contains("At least 66 lost transactions on a", "not protected yet, review data loss");
@@ -50,7 +50,7 @@ class LostTransactionsCommandTest extends ClientFixture {
   }
 
   @Test
-  void downloadKeepsControlCharactersAndNeverOverwrites(@TempDir Path directory) {
+  void downloadKeepsControlCharactersAndNeverOverwritesFile(@TempDir Path directory) {
     Path file = directory.resolve("rows.csv");
     respond(PATH + "/lost-rows/a-1", "200 é\r\n");
     String command = "lost-transactions b --file " + file + " --download ";

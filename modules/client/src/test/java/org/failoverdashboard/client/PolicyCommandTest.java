@@ -19,7 +19,7 @@ class PolicyCommandTest extends ClientFixture {
   }
 
   @Test
-  void setConvertsUnitsAndKeepsOtherSettings() {
+  void setCommandConvertsUnitsAndKeepsOtherSettings() {
     run(0, "policy set b slot_limit=16GB cool-down=2m drills_allowed=on region_order=x,y -y");
     assertThat(out).containsPattern("slot_limit_bytes +1 kB +16 GB");
     assertThat(requests.getLast().body())
@@ -27,7 +27,7 @@ class PolicyCommandTest extends ClientFixture {
   }
 
   @Test
-  void profileSetsTheDelaysThatAreNotGiven() {
+  void profileSuppliesDelaysNotSetExplicitly() {
     run(0, "policy set b shutdown_grace=30s profile=fastest -y");
     assertThat(requests.getLast().body())
         .contains("'silence_limit_ms':500,'shutdown_grace_ms':30000,'data_loss_delay_ms':0");
@@ -48,7 +48,7 @@ class PolicyCommandTest extends ClientFixture {
     "2, drills_allowed=maybe -y, on or off",
     "2, observers_required=1.5 -y, whole number"
   })
-  void writesNothingWithoutAValidConfirmedChange(int code, String arguments, String message) {
+  void policyIsNotUpdatedWithoutValidConfirmedChange(int code, String arguments, String message) {
     run(code, "policy set b " + arguments);
     assertThat(out + err).contains(message);
     assertThat(requests).map(Request::line).containsExactly("GET /clusters/b/policy");

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class SilenceCommandTest extends ClientFixture {
   @Test
-  void addNeedsAnExplicitScopeAndAnExistingCluster() {
+  void addingSilenceRequiresExplicitScopeAndExistingCluster() {
     respond("/clusters/b", "200 {}");
     respond("/alerting/silences", "200 {'id':'7'}");
     run(2, "silence add --until 2h -r test");

@@ -44,7 +44,7 @@ class ViewCommandsTest extends ClientFixture {
   }
 
   @Test
-  void listAndShowExplainLag() {
+  void listAndShowCommandsExplainReplicationLag() {
     String cluster =
         """
         {'name':'billing','nodes':[{'name':'b','state':'LAGGING','lag_bytes':2048,'lag_ms':12000,
@@ -75,7 +75,7 @@ class ViewCommandsTest extends ClientFixture {
   }
 
   @Test
-  void showIncludesARunningOrFailedJob() {
+  void showCommandIncludesRunningOrFailedJob() {
     respond("/clusters/billing/status", "200 " + CLUSTER);
     String jobs =
         "200 {'items':[{'id':'7','cluster':'billing','kind':'RESTART','state':'%s','detail':'Waiting for c.','steps':[{'state':'COMPLETED'},{}]}]}";
@@ -122,7 +122,7 @@ class ViewCommandsTest extends ClientFixture {
   }
 
   @Test
-  void statusKeepsItsJsonAndExitCodeInScripts() {
+  void statusCommandKeepsJsonAndExitCodeForScripts() {
     respond("/health", "503 {'status':'DOWN'}");
     run(0, "status");
     assertThat(out).isEqualTo("{\n  \"status\" : \"DOWN\"\n}\n");
@@ -133,7 +133,7 @@ class ViewCommandsTest extends ClientFixture {
   }
 
   @Test
-  void watchSurvivesAnOutageButNotARevokedKey() {
+  void watchModeContinuesDuringOutageButStopsOnRevokedKey() {
     respond("/alerts", "200 {'open':[]}", "503 {}", "200 {'open':[]}", "401 {}");
     run(1, "alerts --watch -o json");
     assertThat(out).isEqualTo("{\"open\":[]}\n".repeat(2));
@@ -141,7 +141,7 @@ class ViewCommandsTest extends ClientFixture {
   }
 
   @Test
-  void historyReadsFurtherPagesAndDoesNotClaimUnprovedSafety() {
+  void historyReadsMorePagesAndShowsUnprovenLossAsPossible() {
     respond(
         "/incidents",
         "200 {'items':[{'cluster':'other'}],'next_cursor':'7'}",
@@ -152,7 +152,7 @@ class ViewCommandsTest extends ClientFixture {
   }
 
   @Test
-  void historyShowsALossOfUnknownSizeAsPossible() {
+  void historyShowsDataLossOfUnknownSizeAsPossible() {
     respond(
         "/incidents",
         "200 {'items':[{'cluster':'billing','rpo_bytes':null,'loss_excluded':false}]}");

@@ -147,7 +147,7 @@ final class ChartTest {
 
   /** The Prometheus Operator calls a job like the service, whatever that is called. */
   @Test
-  void alertRulesUseInstanceJobLabel() throws IOException {
+  void alertRulesUseJobLabelOfScrapedInstances() throws IOException {
     List<JsonNode> manifests = Manifests.parse(renderTemplate(ALL_VALUES));
     JsonNode job =
         Manifests.find(manifests, "ServiceMonitor").at("/spec/endpoints/0/relabelings/0");

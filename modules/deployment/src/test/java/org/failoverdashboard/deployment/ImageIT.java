@@ -70,7 +70,7 @@ final class ImageIT {
 
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void runsUnprivilegedAndShutsDownCleanly() throws Exception {
+  void containerRunsUnprivilegedAndShutsDownCleanly() throws Exception {
     Path baseDirectory = directory.resolve("base");
     run("bash", "modules/deployment/src/test/bash/base.sh", baseDirectory.toString());
     buildah("-f", baseDirectory + ".Containerfile", "-t", BASE_IMAGE, baseDirectory.toString());

@@ -174,7 +174,7 @@ final class MisconfigurationTest {
 
   @ParameterizedTest
   @MethodSource("rules")
-  void ruleHoldsAndDetectsViolation(Rule rule) throws IOException {
+  void deploymentSatisfiesEachRuleAndViolationsAreDetected(Rule rule) throws IOException {
     assertThat(loadSpecs(rule.part())).isNotEmpty().allMatch(rule.isKept());
     JsonNode violatingSpec =
         rule.part() == Part.IMAGE

@@ -72,7 +72,7 @@ final class PrimaryServicesTest {
 
   /** There is one beside each observer, and an observer may learn of a failover later. */
   @Test
-  void staleInstanceDoesNotRouteBack() throws IOException {
+  void staleInstanceDoesNotRouteServiceToFormerPrimary() throws IOException {
     dashboard.publish(8, "billing-iad");
     createServiceController().reconcile();
 
@@ -93,7 +93,7 @@ final class PrimaryServicesTest {
   }
 
   @Test
-  void followsReaddedClusterFromFirstTerm() throws IOException {
+  void serviceFollowsReaddedClusterFromFirstTerm() throws IOException {
     dashboard.publish(8, "billing-fra");
     createServiceController().reconcile();
 
@@ -134,7 +134,7 @@ final class PrimaryServicesTest {
   }
 
   @Test
-  void leavesAServiceThatHasASelector() throws IOException {
+  void doesNotManageServiceThatHasSelector() throws IOException {
     dashboard.publish(7, "billing-fra");
     createServiceController().reconcile();
     kubernetes.object(SERVICE_PATH).withObject("/spec/selector").put("app", "other");
@@ -146,7 +146,7 @@ final class PrimaryServicesTest {
   }
 
   @Test
-  void usesAnUnlabeledServiceOnlyIfAnEarlierReleaseDid() throws IOException {
+  void managesUnlabeledServiceOnlyIfEarlierReleaseManagedIt() throws IOException {
     dashboard.publish(7, "billing-fra");
     createServiceController().reconcile();
     kubernetes.object(SERVICE_PATH).withObject("metadata").remove("labels");

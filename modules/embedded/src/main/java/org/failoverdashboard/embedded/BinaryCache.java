@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 public final class BinaryCache {
   private static final String NAME = "failover-dashboard";
 
-  private final Path directory;
+  private final Path cacheDirectory;
 
   /** A cache in a directory that the caller names; it is made when missing. */
-  public BinaryCache(Path directory) {
-    this.directory = directory;
+  public BinaryCache(Path cacheDirectory) {
+    this.cacheDirectory = cacheDirectory;
   }
 
   /**
@@ -64,37 +64,37 @@ public final class BinaryCache {
     }
     try {
       createOwnDirectory();
-      Path targetDirectory = directory.resolve(resource + "-" + version(url));
+      Path targetDirectory = cacheDirectory.resolve(resource + "-" + resourceVersion(url));
       return Files.isDirectory(targetDirectory)
           ? targetDirectory
           : unpack(url, targetDirectory, unpacker);
     } catch (IOException e) {
-      throw failure(resource, e);
+      throw unpackFailure(resource, e);
     }
   }
 
   /** The directories with what releases unpacked of resources of that name. */
   List<Path> findUnpacked(String resource) throws IOException {
-    if (!Files.isDirectory(directory)) {
+    if (!Files.isDirectory(cacheDirectory)) {
       return List.of();
     }
-    try (Stream<Path> entries = Files.list(directory)) {
+    try (Stream<Path> entries = Files.list(cacheDirectory)) {
       return entries.filter(entry -> entry.getFileName().toString().startsWith(resource)).toList();
     }
   }
 
   private Path unpack(URL url, Path targetDirectory, Unpacker unpacker) throws IOException {
-    Path stagingDirectory = Files.createTempDirectory(directory, "unpacking-");
+    Path stagingDirectory = Files.createTempDirectory(cacheDirectory, "unpacking-");
     try (InputStream in = new BufferedInputStream(url.openStream(), 1 << 16)) {
       Files.setPosixFilePermissions(stagingDirectory, PosixFilePermissions.fromString("rwxr-xr-x"));
       unpacker.unpack(in, stagingDirectory);
-      return rename(stagingDirectory, targetDirectory);
+      return moveDirectory(stagingDirectory, targetDirectory);
     } finally {
       deleteTree(stagingDirectory);
     }
   }
 
-  private static Path rename(Path from, Path to) throws IOException {
+  private static Path moveDirectory(Path from, Path to) throws IOException {
     try {
       return Files.move(from, to);
     } catch (IOException e) {
@@ -107,19 +107,19 @@ public final class BinaryCache {
 
   /** A directory that others could have filled before us is not to be run programs from. */
   private void createOwnDirectory() throws IOException {
-    if (!Files.isDirectory(directory)) {
-      Files.createDirectories(directory);
-      Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+    if (!Files.isDirectory(cacheDirectory)) {
+      Files.createDirectories(cacheDirectory);
+      Files.setPosixFilePermissions(cacheDirectory, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
-    if (Platform.ownerOf(directory) != Platform.uid()) {
+    if (Platform.ownerOf(cacheDirectory) != Platform.uid()) {
       throw new IOException(
           "it belongs to "
-              + Files.getOwner(directory)
+              + Files.getOwner(cacheDirectory)
               + ", not to the current user. Remove it and try again.");
     }
   }
 
-  private static String version(URL url) throws IOException {
+  private static String resourceVersion(URL url) throws IOException {
     if (url.openConnection() instanceof JarURLConnection jar) {
       return Long.toHexString(jar.getJarEntry().getCrc());
     }
@@ -139,17 +139,17 @@ public final class BinaryCache {
     }
   }
 
-  private EmbeddedServerException failure(String resource, IOException e) {
+  private EmbeddedServerException unpackFailure(String resource, IOException e) {
     String message = String.valueOf(e.getMessage());
     if (message.contains("No space left")) {
       return new EmbeddedServerException(
           Reason.DISK_FULL,
-          "The disk that holds " + directory + " is full: free 100 MB and try again.",
+          "The disk that holds " + cacheDirectory + " is full: free 100 MB and try again.",
           e);
     }
     return new EmbeddedServerException(
         Reason.UNPACK_FAILED,
-        "Cannot unpack " + resource + " into " + directory + ": " + message,
+        "Cannot unpack " + resource + " into " + cacheDirectory + ": " + message,
         e);
   }
 

@@ -73,45 +73,45 @@ public final class CertificateAuthority {
       String sanExtension = "san=" + String.join(",", hosts);
       generateKeyPair(name, "CN=" + name, "-signer", AUTHORITY_ALIAS, "-ext", sanExtension);
       KeyStore keyStore = loadKeyStore();
-      Certificate[] chain = keyStore.getCertificateChain(name);
+      Certificate[] certificateChain = keyStore.getCertificateChain(name);
       Key key = keyStore.getKey(name, PASSWORD.toCharArray());
       return new ServerCertificate(
-          Files.writeString(directory.resolve(name + ".pem"), toPem(chain)),
+          Files.writeString(directory.resolve(name + ".pem"), toPem(certificateChain)),
           Files.writeString(
               directory.resolve(name + ".key"), toPem("PRIVATE KEY", key.getEncoded())),
-          writeKeyStore(name, key, chain));
+          writeKeyStore(name, key, certificateChain));
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException("Cannot sign " + name + " in " + directory, e);
     }
   }
 
-  private Path writeKeyStore(String name, Key key, Certificate[] chain)
+  private Path writeKeyStore(String name, Key key, Certificate[] certificateChain)
       throws IOException, GeneralSecurityException {
     KeyStore serverKeyStore = KeyStore.getInstance("PKCS12");
     serverKeyStore.load(null, null);
-    serverKeyStore.setKeyEntry("default", key, PASSWORD.toCharArray(), chain);
-    Path file = directory.resolve(name + ".p12");
-    try (OutputStream out = Files.newOutputStream(file)) {
+    serverKeyStore.setKeyEntry("default", key, PASSWORD.toCharArray(), certificateChain);
+    Path serverKeyStoreFile = directory.resolve(name + ".p12");
+    try (OutputStream out = Files.newOutputStream(serverKeyStoreFile)) {
       serverKeyStore.store(out, PASSWORD.toCharArray());
     }
-    return file;
+    return serverKeyStoreFile;
   }
 
   private KeyStore loadKeyStore() throws IOException, GeneralSecurityException {
     return KeyStore.getInstance(keyStoreFile.toFile(), PASSWORD.toCharArray());
   }
 
-  private static String toPem(Certificate... chain) throws GeneralSecurityException {
-    StringBuilder text = new StringBuilder();
-    for (Certificate certificate : chain) {
-      text.append(toPem("CERTIFICATE", certificate.getEncoded()));
+  private static String toPem(Certificate... certificateChain) throws GeneralSecurityException {
+    StringBuilder pem = new StringBuilder();
+    for (Certificate certificate : certificateChain) {
+      pem.append(toPem("CERTIFICATE", certificate.getEncoded()));
     }
-    return text.toString();
+    return pem.toString();
   }
 
   private static String toPem(String label, byte[] der) {
-    String text = Base64.getMimeEncoder(PEM_LINE_LENGTH, new byte[] {'\n'}).encodeToString(der);
-    return "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(label, text, label);
+    String base64 = Base64.getMimeEncoder(PEM_LINE_LENGTH, new byte[] {'\n'}).encodeToString(der);
+    return "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(label, base64, label);
   }
 
   private void generateKeyPair(String alias, String subject, String... extraArguments)

@@ -24,38 +24,38 @@ public final class ChildProcess {
   private static final int MAX_STOP_CHECKS = 100_000;
 
   private final Process process;
-  private final Path log;
+  private final Path logFile;
 
   /** Where in the log this process begins: before it stands what earlier ones printed. */
-  private final long logStart;
+  private final long logStartOffset;
 
-  private ChildProcess(Process process, Path log, long logStart) {
+  private ChildProcess(Process process, Path logFile, long logStartOffset) {
     this.process = process;
-    this.log = log;
-    this.logStart = logStart;
+    this.logFile = logFile;
+    this.logStartOffset = logStartOffset;
   }
 
   /**
    * Starts the command.
    *
    * @param directory where it runs; a dropped user must be able to enter it
-   * @param log is appended to
+   * @param logFile is appended to
    */
   public static ChildProcess start(
       ProcessUser user,
       List<String> command,
       Map<String, String> environment,
       Path directory,
-      Path log)
+      Path logFile)
       throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(new ArrayList<>(command))
             .directory(directory.toFile())
             .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile.toFile()));
     builder.environment().putAll(environment);
-    long logStart = Files.exists(log) ? Files.size(log) : 0;
-    return new ChildProcess(ChildProcessLauncher.start(user, builder), log, logStart);
+    long logStartOffset = Files.exists(logFile) ? Files.size(logFile) : 0;
+    return new ChildProcess(ChildProcessLauncher.start(user, builder), logFile, logStartOffset);
   }
 
   public long pid() {
@@ -133,15 +133,15 @@ public final class ChildProcess {
 
   /** The last lines it printed. */
   public String logTail() {
-    try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
-      file.seek(Math.max(logStart, file.length() - LOG_TAIL_BYTES));
-      byte[] end = new byte[Math.toIntExact(file.length() - file.getFilePointer())];
-      file.readFully(end);
-      List<String> lines = new String(end, StandardCharsets.UTF_8).lines().toList();
+    try (RandomAccessFile file = new RandomAccessFile(logFile.toFile(), "r")) {
+      file.seek(Math.max(logStartOffset, file.length() - LOG_TAIL_BYTES));
+      byte[] tailBytes = new byte[Math.toIntExact(file.length() - file.getFilePointer())];
+      file.readFully(tailBytes);
+      List<String> lines = new String(tailBytes, StandardCharsets.UTF_8).lines().toList();
       return String.join(
           "\n", lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size()));
     } catch (IOException e) {
-      return "(its log " + log + " cannot be read: " + e.getMessage() + ")";
+      return "(its log " + logFile + " cannot be read: " + e.getMessage() + ")";
     }
   }
 }

@@ -21,22 +21,22 @@ import java.util.stream.Stream;
  */
 public final class ChildProcessLauncher {
   /** By its path: a service may have none to look for programs. */
-  private static final Optional<Path> SETPRIV =
+  private static final Optional<Path> SETPRIV_PATH =
       Stream.of("/usr/bin/setpriv", "/bin/setpriv")
           .map(Path::of)
           .filter(ChildProcessLauncher::sendsParentDeathSignal)
           .findFirst();
 
-  /** Those who end children in order, and {@link #killAll}, which waits for them. */
+  /** Those who end children in order, and {@link #killAllChildren}, which waits for them. */
   private static final Phaser SHUTDOWN_PHASER = new Phaser(1);
 
-  private static final Set<Process> CHILDREN = ConcurrentHashMap.newKeySet();
-  private static final ExecutorService LAUNCHER_THREAD =
+  private static final Set<Process> CHILD_PROCESSES = ConcurrentHashMap.newKeySet();
+  private static final ExecutorService LAUNCHER_EXECUTOR =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("child-processes").factory());
 
   static {
-    if (SETPRIV.isEmpty()) {
+    if (SETPRIV_PATH.isEmpty()) {
       killAllOnShutdown();
     }
   }
@@ -58,7 +58,7 @@ public final class ChildProcessLauncher {
 
   static void killAllOnShutdown() {
     Runtime.getRuntime()
-        .addShutdownHook(new Thread(ChildProcessLauncher::killAll, "end-child-processes"));
+        .addShutdownHook(new Thread(ChildProcessLauncher::killAllChildren, "end-child-processes"));
   }
 
   /** Registers a shutdown hook. No child is killed until it has finished. */
@@ -84,12 +84,12 @@ public final class ChildProcessLauncher {
   static Process start(ProcessUser user, ProcessBuilder builder) throws IOException {
     List<String> command = new ArrayList<>(user.prefix());
     // After the prefix: a change of user clears the parent-death signal.
-    SETPRIV.ifPresent(
+    SETPRIV_PATH.ifPresent(
         program -> command.addAll(List.of(program.toString(), "--pdeathsig", "KILL")));
     command.addAll(builder.command());
     builder.command(command);
     try {
-      return LAUNCHER_THREAD.submit(() -> register(builder.start())).get();
+      return LAUNCHER_EXECUTOR.submit(() -> registerChild(builder.start())).get();
     } catch (ExecutionException e) {
       throw new IOException("cannot start " + builder.command().getFirst(), e.getCause());
     } catch (InterruptedException e) {
@@ -98,15 +98,15 @@ public final class ChildProcessLauncher {
     }
   }
 
-  private static Process register(Process process) {
-    CHILDREN.add(process);
-    process.onExit().thenAccept(CHILDREN::remove);
+  private static Process registerChild(Process process) {
+    CHILD_PROCESSES.add(process);
+    process.onExit().thenAccept(CHILD_PROCESSES::remove);
     return process;
   }
 
-  private static void killAll() {
+  private static void killAllChildren() {
     SHUTDOWN_PHASER.arriveAndAwaitAdvance();
-    for (Process child : CHILDREN) {
+    for (Process child : CHILD_PROCESSES) {
       child.descendants().forEach(ProcessHandle::destroyForcibly);
       child.destroyForcibly();
     }

@@ -23,7 +23,7 @@ public record ControlDatabaseHosts(List<HostPort> servers) {
   /**
    * A login with TLS takes about eight round trips, and the primary may be on another continent.
    */
-  private static final String LIST_LOGIN_TIMEOUT = "4s";
+  private static final String MULTI_HOST_LOGIN_TIMEOUT = "4s";
 
   /**
    * @param defaultPort for hosts without a port
@@ -31,8 +31,8 @@ public record ControlDatabaseHosts(List<HostPort> servers) {
    */
   public static Optional<ControlDatabaseHosts> parse(String text, int defaultPort) {
     List<HostPort> servers = new ArrayList<>();
-    for (String part : text.split(",", -1)) {
-      String entry = part.strip();
+    for (String rawEntry : text.split(",", -1)) {
+      String entry = rawEntry.strip();
       Matcher server =
           SERVER_PATTERN.matcher(BARE_IPV6.matcher(entry).matches() ? "[" + entry + "]" : entry);
       if (!server.matches()) {
@@ -60,7 +60,7 @@ public record ControlDatabaseHosts(List<HostPort> servers) {
   void configure(PGSimpleDataSource source) {
     source.setServerNames(servers.stream().map(HostPort::host).toArray(String[]::new));
     source.setPortNumbers(servers.stream().mapToInt(HostPort::port).toArray());
-    source.setTargetServerType(serverType());
+    source.setTargetServerType(targetServerType());
   }
 
   /**
@@ -79,12 +79,12 @@ public record ControlDatabaseHosts(List<HostPort> servers) {
     return Map.of(
         "CONTROL_DB_SERVERS", list.substring(0, list.lastIndexOf(':')),
         "CONTROL_DB_LAST_PORT", Integer.toString(hosts.servers.getLast().port()),
-        "CONTROL_DB_SERVER_TYPE", hosts.serverType(),
-        "CONTROL_DB_LOGIN_TIMEOUT", hosts.servers.size() > 1 ? LIST_LOGIN_TIMEOUT : "2s");
+        "CONTROL_DB_SERVER_TYPE", hosts.targetServerType(),
+        "CONTROL_DB_LOGIN_TIMEOUT", hosts.servers.size() > 1 ? MULTI_HOST_LOGIN_TIMEOUT : "2s");
   }
 
   /** A single server stays readable while it is read-only. */
-  private String serverType() {
+  private String targetServerType() {
     return servers.size() > 1 ? "primary" : "any";
   }
 }

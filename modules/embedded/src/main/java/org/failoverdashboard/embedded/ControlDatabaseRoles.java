@@ -36,10 +36,10 @@ record ControlDatabaseRoles(PostgresServer server, InstallationSecrets secrets) 
   private void ensureRole(Connection connection, String name) throws SQLException {
     boolean exists = returnsRow(connection, "SELECT FROM pg_roles WHERE rolname = '" + name + "'");
     // Passwords are of an alphabet without quotes.
-    String command = exists ? "ALTER" : "CREATE";
+    String sqlVerb = exists ? "ALTER" : "CREATE";
     Sql.execute(
         connection,
-        "%s ROLE %s LOGIN PASSWORD '%s'".formatted(command, name, secrets.passwordOf(name)));
+        "%s ROLE %s LOGIN PASSWORD '%s'".formatted(sqlVerb, name, secrets.passwordOf(name)));
   }
 
   private static boolean returnsRow(Connection connection, String sql) throws SQLException {

@@ -39,15 +39,15 @@ public final class DashboardServer implements AutoCloseable {
             .setting("FAILOVER_METRICS_PASSWORD")
             .orElseGet(() -> secrets.passwordOf("metrics"));
     this.database = settings.usesEmbeddedDatabase() ? database(settings, secrets, time) : null;
-    this.redis = settings.usesEmbeddedRedis() ? redis(settings, secrets, time) : null;
-    LibertySettings server =
+    this.redis = settings.usesEmbeddedRedis() ? createRedisServer(settings, secrets, time) : null;
+    LibertySettings libertySettings =
         LibertySettings.ofBuild(
                 settings.repository(),
                 settings.directory().resolve("liberty"),
                 settings.httpPort(),
                 settings.httpsPort())
             .with(environment());
-    this.liberty = new LibertyServer(server, time);
+    this.liberty = new LibertyServer(libertySettings, time);
   }
 
   /**
@@ -225,19 +225,19 @@ public final class DashboardServer implements AutoCloseable {
     return database(secrets, settings.directory().resolve("control"), time);
   }
 
-  static PostgresServer database(InstallationSecrets secrets, Path data, Time time) {
+  static PostgresServer database(InstallationSecrets secrets, Path dataDirectory, Time time) {
     int port = PortAllocator.shared().next();
     return new PostgresServer(
-        PostgresSettings.of("control", data, port, secrets.controlPassword())
+        PostgresSettings.of("control", dataDirectory, port, secrets.controlPassword())
             .with(Map.of("shared_buffers", "64MB")),
         time);
   }
 
-  private static RedisServer redis(
+  private static RedisServer createRedisServer(
       DashboardServerSettings settings, InstallationSecrets secrets, Time time) {
-    Path data = settings.directory().resolve("redis");
+    Path dataDirectory = settings.directory().resolve("redis");
     int port = PortAllocator.shared().next();
     return new RedisServer(
-        new RedisSettings(data, port, secrets.redisPassword(), settings.keepData()), time);
+        new RedisSettings(dataDirectory, port, secrets.redisPassword(), settings.keepData()), time);
   }
 }

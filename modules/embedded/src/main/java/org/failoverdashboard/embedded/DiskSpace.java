@@ -23,12 +23,12 @@ public final class DiskSpace {
    * @throws EmbeddedServerException when there is less
    */
   public static void require(Path directory, long megabytes, String purpose) {
-    long left = freeMegabytes(directory);
-    if (left < megabytes) {
+    long availableMegabytes = freeMegabytes(directory);
+    if (availableMegabytes < megabytes) {
       throw new EmbeddedServerException(
           Reason.DISK_FULL,
           "%s needs about %d MB, but the disk that holds %s has %d MB left. Free some space, or use a directory on another disk."
-              .formatted(purpose, megabytes, directory, left));
+              .formatted(purpose, megabytes, directory, availableMegabytes));
     }
   }
 

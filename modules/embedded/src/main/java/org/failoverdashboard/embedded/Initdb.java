@@ -14,7 +14,7 @@ import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
  * directory.
  */
 record Initdb(PostgresSettings settings) {
-  private static final Duration TIMEOUT = Duration.ofSeconds(120);
+  private static final Duration INITDB_TIMEOUT = Duration.ofSeconds(120);
 
   /**
    * Makes it.
@@ -28,7 +28,7 @@ record Initdb(PostgresSettings settings) {
     try {
       BinaryCache.deleteTree(stagingDirectory);
       createDirectory(stagingDirectory);
-      initdb(stagingDirectory);
+      runInitdb(stagingDirectory);
       Files.move(stagingDirectory, data, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
       throw PostgresFailures.translate("Cannot create the data directory " + data, settings, e);
@@ -51,30 +51,30 @@ record Initdb(PostgresSettings settings) {
     settings.user().chown(path);
   }
 
-  private void initdb(Path data) throws IOException {
-    Path password = Files.createTempFile("initdb", ".password");
+  private void runInitdb(Path data) throws IOException {
+    Path passwordFile = Files.createTempFile("initdb", ".password");
     try {
-      Files.writeString(password, settings.password());
-      settings.user().chown(password);
-      runAndWait(arguments(data, password));
+      Files.writeString(passwordFile, settings.password());
+      settings.user().chown(passwordFile);
+      runAndWait(initdbArguments(data, passwordFile));
     } finally {
-      Files.deleteIfExists(password);
+      Files.deleteIfExists(passwordFile);
     }
   }
 
   private void runAndWait(List<String> arguments) throws IOException {
     ChildProcess initdb = PostgresBinaries.of(settings).start("initdb", arguments, settings);
-    if (!initdb.awaitExit(TIMEOUT) || initdb.exitCode() != 0) {
+    if (!initdb.awaitExit(INITDB_TIMEOUT) || initdb.exitCode() != 0) {
       initdb.killTree();
       throw new IOException("initdb failed:\n" + initdb.logTail());
     }
   }
 
-  private List<String> arguments(Path data, Path password) {
+  private List<String> initdbArguments(Path data, Path passwordFile) {
     return List.of(
         "--pgdata=" + data.toAbsolutePath(),
         "--username=" + settings.superuser(),
-        "--pwfile=" + password,
+        "--pwfile=" + passwordFile,
         "--auth=scram-sha-256",
         "--encoding=UTF8",
         "--no-locale",
@@ -85,12 +85,12 @@ record Initdb(PostgresSettings settings) {
   }
 
   private void requireAccessibleParent() {
-    Path parent = settings.dataDirectory().toAbsolutePath().getParent();
-    if (parent != null && !settings.user().canEnter(parent)) {
+    Path parentDirectory = settings.dataDirectory().toAbsolutePath().getParent();
+    if (parentDirectory != null && !settings.user().canEnter(parentDirectory)) {
       throw new EmbeddedServerException(
           Reason.UNREACHABLE_DIRECTORY,
           "PostgreSQL cannot run as root, and other users cannot access %s. Choose a directory that all users can access, or run this command as a normal user."
-              .formatted(parent));
+              .formatted(parentDirectory));
     }
   }
 }

@@ -37,7 +37,7 @@ public record InstallationSecrets(
     String controlPassword,
     String redisPassword) {
   private static final SecureRandom RANDOM = new SecureRandom();
-  private static final String FILE = "secrets.properties";
+  private static final String FILE_NAME = "secrets.properties";
   private static final int KEY_BYTES = 32;
   private static final String HMAC_ALGORITHM = "HmacSHA256";
 
@@ -46,15 +46,15 @@ public record InstallationSecrets(
 
   /** Those in the directory; generated and written there the first time. */
   public static InstallationSecrets in(Path directory) {
-    Path file = directory.resolve(FILE);
+    Path file = directory.resolve(FILE_NAME);
     try {
       if (Files.exists(file)) {
-        return read(file);
+        return readSecrets(file);
       }
-      InstallationSecrets generated = generate();
+      InstallationSecrets generatedSecrets = generate();
       Files.createDirectories(directory);
-      generated.write(file);
-      return generated;
+      generatedSecrets.writeSecrets(file);
+      return generatedSecrets;
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot read or write the secrets file " + file, e);
     }
@@ -101,13 +101,13 @@ public record InstallationSecrets(
         && !existIn(directory)) {
       throw new EmbeddedServerException(
           "The control database in %s cannot be opened without its %s. Nothing was changed. Copy that file from the original data directory, or restore a backup into a new directory (./failover restore FILE --data DIR)."
-              .formatted(directory, FILE));
+              .formatted(directory, FILE_NAME));
     }
   }
 
   /** Whether there are any in the directory. */
   public static boolean existIn(Path directory) {
-    return Files.exists(directory.resolve(FILE));
+    return Files.exists(directory.resolve(FILE_NAME));
   }
 
   /** There is one whole file at any moment. */
@@ -116,11 +116,11 @@ public record InstallationSecrets(
     InstallationSecrets updatedSecrets =
         new InstallationSecrets(
             adminPassword, key, previous, replacedAt, controlPassword, redisPassword);
-    Path file = directory.resolve(FILE);
-    Path tempFile = directory.resolve(FILE + ".new");
+    Path file = directory.resolve(FILE_NAME);
+    Path tempFile = directory.resolve(FILE_NAME + ".new");
     try {
       Files.deleteIfExists(tempFile);
-      updatedSecrets.write(tempFile);
+      updatedSecrets.writeSecrets(tempFile);
       try (FileChannel channel = FileChannel.open(tempFile, StandardOpenOption.WRITE)) {
         channel.force(true);
       }
@@ -163,7 +163,7 @@ public record InstallationSecrets(
     return encoder.encodeToString(randomBytes);
   }
 
-  private static InstallationSecrets read(Path file) throws IOException {
+  private static InstallationSecrets readSecrets(Path file) throws IOException {
     Properties properties = new Properties();
     try (Reader reader = Files.newBufferedReader(file)) {
       properties.load(reader);
@@ -196,7 +196,7 @@ public record InstallationSecrets(
     }
   }
 
-  private void write(Path file) throws IOException {
+  private void writeSecrets(Path file) throws IOException {
     Properties properties = new Properties();
     properties.setProperty("admin.password", adminPassword);
     properties.setProperty("secret.key", secretKey);

@@ -89,7 +89,7 @@ public final class LibertyServer implements AutoCloseable {
    * @param variables supplies {@code FAILOVER_HTTP_HOST} or {@code FAILOVER_HTTPS_HOST}
    */
   public static URI uri(String scheme, Map<String, String> variables, int port) {
-    String host = host(scheme, variables);
+    String host = bindHost(scheme, variables);
     String address = WILDCARD_HOST_PATTERN.matcher(host).matches() ? "127.0.0.1" : host;
     try {
       return new URI(scheme, null, address, port, null, null, null);
@@ -99,7 +99,7 @@ public final class LibertyServer implements AutoCloseable {
     }
   }
 
-  private static String host(String scheme, Map<String, String> variables) {
+  private static String bindHost(String scheme, Map<String, String> variables) {
     return hostSetting(scheme).read(String.class, variables).strip();
   }
 
@@ -120,11 +120,11 @@ public final class LibertyServer implements AutoCloseable {
   public synchronized void start() {
     stopRequested = false;
     try {
-      prepare();
+      prepareStart();
       process =
           ChildProcess.start(
               new ProcessUser.CurrentOsUser(),
-              command(),
+              launchCommand(),
               environment(),
               settings.outputDirectory(),
               log());
@@ -143,8 +143,8 @@ public final class LibertyServer implements AutoCloseable {
     Map<String, String> variables = new HashMap<>(System.getenv());
     variables.putAll(environment());
     try {
-      prepare();
-      ProcessReplacer.exec(command(), variables);
+      prepareStart();
+      ProcessReplacer.exec(launchCommand(), variables);
     } catch (IOException e) {
       throw new EmbeddedServerException("Cannot start Liberty: " + e.getMessage(), e);
     }
@@ -156,8 +156,8 @@ public final class LibertyServer implements AutoCloseable {
    */
   public static void checkPorts(Map<String, String> variables, int httpPort, int httpsPort) {
     refuseSamePort(variables, httpPort, httpsPort);
-    requireFreePort(host("http", variables), httpPort, "FAILOVER_HTTP_PORT");
-    requireFreePort(host("https", variables), httpsPort, "FAILOVER_HTTPS_PORT");
+    requireFreePort(bindHost("http", variables), httpPort, "FAILOVER_HTTP_PORT");
+    requireFreePort(bindHost("https", variables), httpsPort, "FAILOVER_HTTPS_PORT");
   }
 
   /**
@@ -166,7 +166,7 @@ public final class LibertyServer implements AutoCloseable {
    */
   public static Optional<String> nonLocalAddressWarning(
       String scheme, Map<String, String> variables) {
-    String host = host(scheme, variables);
+    String host = bindHost(scheme, variables);
     return bindError(host, 0).isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -174,7 +174,7 @@ public final class LibertyServer implements AutoCloseable {
                 .formatted(hostSetting(scheme).variable(), host));
   }
 
-  private void prepare() throws IOException {
+  private void prepareStart() throws IOException {
     checkPorts(settings.environment(), settings.httpPort(), settings.httpsPort());
     Files.createDirectories(settings.outputDirectory());
     Files.deleteIfExists(log());
@@ -210,15 +210,15 @@ public final class LibertyServer implements AutoCloseable {
    * @throws EmbeddedServerException when it ends, or the application fails
    */
   boolean isReadyWithin(Duration timeout) {
-    long limit = time.nanoTime() + timeout.toNanos();
+    long deadlineNanos = time.nanoTime() + timeout.toNanos();
     while (!isReady()) {
       if (!isRunning() || logTail().contains(APPLICATION_FAILED_CODE)) {
         throw startFailure("Liberty failed to start the application");
       }
       if (DiskSpace.isFull(settings.outputDirectory())) {
-        throw diskFull("Liberty cannot start");
+        throw diskFullError("Liberty cannot start");
       }
-      if (time.nanoTime() - limit > 0) {
+      if (time.nanoTime() - deadlineNanos > 0) {
         return false;
       }
       try {
@@ -363,21 +363,21 @@ public final class LibertyServer implements AutoCloseable {
   /** A checksum of the application's files and their places: another one means another build. */
   private String computeBuildChecksum() throws IOException {
     CRC32 checksum = new CRC32();
-    Path application = settings.serverDirectory().resolve("apps/failover.war");
-    try (InputStream war = new CheckedInputStream(Files.newInputStream(application), checksum)) {
-      war.transferTo(OutputStream.nullOutputStream());
+    Path warFile = settings.serverDirectory().resolve("apps/failover.war");
+    try (InputStream warStream = new CheckedInputStream(Files.newInputStream(warFile), checksum)) {
+      warStream.transferTo(OutputStream.nullOutputStream());
     }
     return settings.home() + " " + Long.toHexString(checksum.getValue());
   }
 
-  private List<String> command() {
-    Path home = settings.home();
+  private List<String> launchCommand() {
+    Path libertyHome = settings.home();
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-javaagent:" + home.resolve("bin/tools/ws-javaagent.jar"));
+    command.add("-javaagent:" + libertyHome.resolve("bin/tools/ws-javaagent.jar"));
     command.add("-Djava.awt.headless=true");
     command.add("-Djdk.attach.allowAttachSelf=true");
-    command.add("@" + home.resolve("lib/platform/java/java24.options"));
+    command.add("@" + libertyHome.resolve("lib/platform/java/java24.options"));
     command.add("@" + settings.serverDirectory().resolve("jvm.options"));
     command.add(
         "-Djava.security.properties=" + settings.serverDirectory().resolve("name-cache.security"));
@@ -390,15 +390,15 @@ public final class LibertyServer implements AutoCloseable {
     }
     command.addAll(settings.jvmOptions());
     command.add("-jar");
-    command.add(home.resolve("bin/tools/ws-server.jar").toString());
+    command.add(libertyHome.resolve("bin/tools/ws-server.jar").toString());
     command.add(LibertySettings.SERVER_NAME);
     return command;
   }
 
   /** Assumes a large fleet if the size is unknown. */
   private boolean isFleetSmall() {
-    String tuning = settings.environment().getOrDefault(TUNING_VARIABLE, "").strip();
-    return tuning.isEmpty() ? Files.exists(smallFleet()) : tuning.equalsIgnoreCase("small");
+    String tuningMode = settings.environment().getOrDefault(TUNING_VARIABLE, "").strip();
+    return tuningMode.isEmpty() ? Files.exists(smallFleet()) : tuningMode.equalsIgnoreCase("small");
   }
 
   /** The file that the application's {@code FleetSizeMarker} keeps while it watches few servers. */
@@ -433,27 +433,27 @@ public final class LibertyServer implements AutoCloseable {
    * files below known locations and cannot create files, so an editable file is provided.
    */
   private void linkAdminConfiguration() throws IOException {
-    Path output = settings.serverOutput();
+    Path outputDirectory = settings.serverOutput();
     Path defaultConfig = settings.serverDirectory().resolve("liberty-config");
-    Path adminCenterConfig = output.resolve("admin-center.xml");
-    Path link = output.resolve("conf");
-    Files.createDirectories(output);
+    Path adminCenterConfig = outputDirectory.resolve("admin-center.xml");
+    Path configLink = outputDirectory.resolve("conf");
+    Files.createDirectories(outputDirectory);
     Files.deleteIfExists(adminCenterConfig);
-    Files.deleteIfExists(link);
+    Files.deleteIfExists(configLink);
     boolean adminCenterEnabled =
         !settings.environment().getOrDefault("FAILOVER_ADMIN_CENTER_PASSWORD", "").isBlank();
     if (adminCenterEnabled) {
       Files.copy(defaultConfig.resolve("admin-center.xml"), adminCenterConfig);
     }
-    String conf = settings.environment().getOrDefault("FAILOVER_CONF", "");
-    if (conf.isBlank()) {
+    String configDirectory = settings.environment().getOrDefault("FAILOVER_CONF", "");
+    if (configDirectory.isBlank()) {
       return;
     }
-    Path adminConfig = ownSettings(Path.of(conf), settings.outputDirectory());
+    Path adminConfig = ownSettings(Path.of(configDirectory), settings.outputDirectory());
     if (adminCenterEnabled && !Files.exists(adminConfig)) {
-      adminConfig = copy(defaultConfig.resolve("own-settings.xml"), adminConfig);
+      adminConfig = copyDefaultConfig(defaultConfig.resolve("own-settings.xml"), adminConfig);
     }
-    Files.createSymbolicLink(link, adminConfig.toAbsolutePath().getParent());
+    Files.createSymbolicLink(configLink, adminConfig.toAbsolutePath().getParent());
   }
 
   /**
@@ -468,7 +468,7 @@ public final class LibertyServer implements AutoCloseable {
         : adminConfig;
   }
 
-  private Path copy(Path defaultConfig, Path adminConfig) throws IOException {
+  private Path copyDefaultConfig(Path defaultConfig, Path adminConfig) throws IOException {
     try {
       Files.createDirectories(adminConfig.toAbsolutePath().getParent());
       return Files.copy(defaultConfig, adminConfig);
@@ -481,8 +481,8 @@ public final class LibertyServer implements AutoCloseable {
 
   /** Each is free before the other is opened, and Liberty goes on with the first alone. */
   private static void refuseSamePort(Map<String, String> variables, int httpPort, int httpsPort) {
-    String httpHost = host("http", variables);
-    String httpsHost = host("https", variables);
+    String httpHost = bindHost("http", variables);
+    String httpsHost = bindHost("https", variables);
     boolean distinctHosts =
         !httpHost.equals(httpsHost)
             && !WILDCARD_HOST_PATTERN.matcher(httpHost).matches()
@@ -510,9 +510,9 @@ public final class LibertyServer implements AutoCloseable {
 
   /** Returns the bind error, or an empty string if the address is available. */
   private static String bindError(String host, int port) {
-    boolean wildcard = WILDCARD_HOST_PATTERN.matcher(host).matches();
+    boolean wildcardHost = WILDCARD_HOST_PATTERN.matcher(host).matches();
     try (ServerSocket socket = new ServerSocket()) {
-      socket.bind(wildcard ? new InetSocketAddress(port) : new InetSocketAddress(host, port));
+      socket.bind(wildcardHost ? new InetSocketAddress(port) : new InetSocketAddress(host, port));
       return "";
     } catch (IOException e) {
       return String.valueOf(e.getMessage());
@@ -535,12 +535,12 @@ public final class LibertyServer implements AutoCloseable {
   private EmbeddedServerException startFailure(String summary) {
     String tail = logTail();
     if (tail.contains("No space left on device")) {
-      return diskFull(summary);
+      return diskFullError(summary);
     }
     return new EmbeddedServerException(summary + ". The end of " + log() + ":\n" + tail);
   }
 
-  private EmbeddedServerException diskFull(String summary) {
+  private EmbeddedServerException diskFullError(String summary) {
     return new EmbeddedServerException(
         Reason.DISK_FULL,
         "%s: the disk that holds %s is full. Free about 1 GB and try again."

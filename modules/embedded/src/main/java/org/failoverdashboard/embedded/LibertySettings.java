@@ -38,13 +38,13 @@ public record LibertySettings(
   public static LibertySettings ofBuild(
       Path repository, Path outputDirectory, int httpPort, int httpsPort) {
     Path releaseLib = repository.resolve("lib");
-    Path target =
+    Path artifactDirectory =
         Files.isDirectory(releaseLib.resolve("wlp"))
             ? releaseLib
             : repository.resolve("webapp/target");
     return new LibertySettings(
-        target.resolve("wlp"),
-        target.resolve("usr"),
+        artifactDirectory.resolve("wlp"),
+        artifactDirectory.resolve("usr"),
         outputDirectory,
         httpPort,
         httpsPort,

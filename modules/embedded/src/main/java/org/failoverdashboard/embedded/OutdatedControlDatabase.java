@@ -17,7 +17,7 @@ import org.failoverdashboard.common.time.Time;
  * there, the next start finishes the rename.
  */
 public final class OutdatedControlDatabase {
-  private static final String NEXT_DIRECTORY = "control.next";
+  private static final String NEXT_DIRECTORY_NAME = "control.next";
   private static final String VERIFIED_FILE = "control.proved";
   private static final String BACKUP_FILE = "upgrade.backup";
   private static final long MEGABYTE = 1L << 20;
@@ -50,11 +50,11 @@ public final class OutdatedControlDatabase {
     Path dataDirectory = settings.directory().resolve("control");
     try {
       finishRename(dataDirectory);
-      Path version = dataDirectory.resolve("PG_VERSION");
-      if (!Files.exists(version)) {
+      Path versionFile = dataDirectory.resolve("PG_VERSION");
+      if (!Files.exists(versionFile)) {
         return Optional.empty();
       }
-      int dataVersion = Integer.parseInt(Files.readString(version).strip());
+      int dataVersion = Integer.parseInt(Files.readString(versionFile).strip());
       int currentVersion =
           PostgresBinaries.fromCache(BinaryCache.of(ProcessUser.detect())).version();
       if (dataVersion <= currentVersion) {
@@ -79,7 +79,7 @@ public final class OutdatedControlDatabase {
   /** Starts the database with the binaries of its own version. */
   public ControlDatabaseHandle open(Time time) throws IOException {
     refuseSecondCopy();
-    BinaryCache.deleteTree(dataDirectory.resolveSibling(NEXT_DIRECTORY));
+    BinaryCache.deleteTree(dataDirectory.resolveSibling(NEXT_DIRECTORY_NAME));
     // The backup, what is made of it, and the WAL of that.
     DiskSpace.require(
         dataDirectory,
@@ -114,8 +114,8 @@ public final class OutdatedControlDatabase {
 
   /** Moves a complete database into place and keeps the previous one under its version number. */
   static void replace(Path dataDirectory, Path replacement) throws IOException {
-    Path next = dataDirectory.resolveSibling(NEXT_DIRECTORY);
-    Files.move(replacement, next, StandardCopyOption.ATOMIC_MOVE);
+    Path nextDirectory = dataDirectory.resolveSibling(NEXT_DIRECTORY_NAME);
+    Files.move(replacement, nextDirectory, StandardCopyOption.ATOMIC_MOVE);
     if (Files.exists(dataDirectory)) {
       Files.move(dataDirectory, copyPath(dataDirectory), StandardCopyOption.ATOMIC_MOVE);
     }
@@ -123,9 +123,9 @@ public final class OutdatedControlDatabase {
   }
 
   static void finishRename(Path dataDirectory) throws IOException {
-    Path next = dataDirectory.resolveSibling(NEXT_DIRECTORY);
-    if (Files.exists(next) && !Files.exists(dataDirectory)) {
-      Files.move(next, dataDirectory, StandardCopyOption.ATOMIC_MOVE);
+    Path nextDirectory = dataDirectory.resolveSibling(NEXT_DIRECTORY_NAME);
+    if (Files.exists(nextDirectory) && !Files.exists(dataDirectory)) {
+      Files.move(nextDirectory, dataDirectory, StandardCopyOption.ATOMIC_MOVE);
     }
   }
 
@@ -133,9 +133,9 @@ public final class OutdatedControlDatabase {
     Path verifiedFile = dataDirectory.resolveSibling(VERIFIED_FILE);
     if (Files.exists(verifiedFile)) {
       List<String> listedCopies = Files.readAllLines(verifiedFile);
-      for (String copy : listCopyNames(dataDirectory)) {
-        if (listedCopies.contains(copy)) {
-          BinaryCache.deleteTree(dataDirectory.resolveSibling(copy));
+      for (String copyName : listCopyNames(dataDirectory)) {
+        if (listedCopies.contains(copyName)) {
+          BinaryCache.deleteTree(dataDirectory.resolveSibling(copyName));
         }
       }
       Files.delete(verifiedFile);

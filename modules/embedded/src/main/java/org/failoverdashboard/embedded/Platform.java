@@ -45,11 +45,11 @@ public final class Platform {
           || Files.exists(libertyDirectory) && ownerOf(libertyDirectory) == 0) {
         return;
       }
-      String owner = Files.getOwner(directory).getName();
-      if (!owner.matches("\\d+|nobody")) {
+      String ownerName = Files.getOwner(directory).getName();
+      if (!ownerName.matches("\\d+|nobody")) {
         throw new EmbeddedServerException(
             "%s belongs to the user %s, who could not read files created by root. Nothing was changed. Run: sudo -u %s ./failover ..."
-                .formatted(directory, owner, owner));
+                .formatted(directory, ownerName, ownerName));
       }
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot access " + directory, e);
@@ -82,8 +82,8 @@ public final class Platform {
 
   /** {@code linux} or {@code darwin}. */
   static String os() {
-    String name = System.getProperty("os.name").toLowerCase(Locale.ROOT);
-    return name.startsWith("mac") ? "darwin" : name;
+    String osName = System.getProperty("os.name").toLowerCase(Locale.ROOT);
+    return osName.startsWith("mac") ? "darwin" : osName;
   }
 
   /** The artifact's word for this processor. */

@@ -25,7 +25,7 @@ public final class PortAllocator {
   private static final int BLOCK_SIZE = 50;
   private static final int BLOCK_COUNT = (END_PORT - FIRST_PORT) / BLOCK_SIZE;
 
-  private static final PortAllocator SHARED = new PortAllocator(new SplittableRandom());
+  private static final PortAllocator SHARED_INSTANCE = new PortAllocator(new SplittableRandom());
 
   private final RandomGenerator random;
   private final List<Socket> reservations = new ArrayList<>();
@@ -37,7 +37,7 @@ public final class PortAllocator {
 
   /** Returns the allocator of this JVM. */
   public static PortAllocator shared() {
-    return SHARED;
+    return SHARED_INSTANCE;
   }
 
   /**
@@ -59,12 +59,12 @@ public final class PortAllocator {
   }
 
   private Socket reserveBlock() {
-    int start = random.nextInt(BLOCK_COUNT);
+    int startBlock = random.nextInt(BLOCK_COUNT);
     try {
       for (int i = 0; i < BLOCK_COUNT; i++) {
         Socket reservation = new Socket();
         try {
-          reservation.bind(loopback(FIRST_PORT + ((start + i) % BLOCK_COUNT) * BLOCK_SIZE));
+          reservation.bind(loopback(FIRST_PORT + ((startBlock + i) % BLOCK_COUNT) * BLOCK_SIZE));
           return reservation;
         } catch (BindException e) {
           reservation.close();

@@ -36,8 +36,8 @@ record PostgresBinaries(Path home) {
   /** Those of that major version that an earlier release unpacked there, if they are left. */
   static Optional<PostgresBinaries> findCachedVersion(BinaryCache cache, int version)
       throws IOException {
-    for (Path home : cache.findUnpacked(resourceName())) {
-      PostgresBinaries binaries = new PostgresBinaries(home);
+    for (Path homeDirectory : cache.findUnpacked(resourceName())) {
+      PostgresBinaries binaries = new PostgresBinaries(homeDirectory);
       if (binaries.version() == version) {
         return Optional.of(binaries);
       }
@@ -74,12 +74,12 @@ record PostgresBinaries(Path home) {
     try (TarArchiveInputStream tar =
         new TarArchiveInputStream(new XZCompressorInputStream(archive))) {
       for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
-        extract(tar, entry, target);
+        extractEntry(tar, entry, target);
       }
     }
   }
 
-  private static void extract(TarArchiveInputStream tar, TarArchiveEntry entry, Path target)
+  private static void extractEntry(TarArchiveInputStream tar, TarArchiveEntry entry, Path target)
       throws IOException {
     Path file = target.resolve(entry.getName()).normalize();
     if (!file.startsWith(target)) {

@@ -16,7 +16,7 @@ import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 final class PostgresDirectory {
   private static final String EMBEDDED_CONFIG_FILE = "embedded.conf";
   private static final String POSTMASTER_PID_FILE = "postmaster.pid";
-  private static final Map<String, String> DEFAULTS =
+  private static final Map<String, String> DEFAULT_PARAMETERS =
       Map.of(
           "listen_addresses", "127.0.0.1",
           "unix_socket_directories", "",
@@ -49,7 +49,7 @@ final class PostgresDirectory {
 
   /** Writes the configuration anew; what {@code ALTER SYSTEM} set stays and goes first. */
   void writeConfiguration() throws IOException {
-    Map<String, String> parameters = new TreeMap<>(DEFAULTS);
+    Map<String, String> parameters = new TreeMap<>(DEFAULT_PARAMETERS);
     parameters.put("port", Integer.toString(settings.port()));
     parameters.put("cluster_name", settings.name());
     parameters.putAll(settings.parameters());
@@ -58,10 +58,10 @@ final class PostgresDirectory {
         parameters.entrySet().stream()
             .map(parameter -> parameter.getKey() + " = " + quote(parameter.getValue()))
             .collect(Collectors.joining("\n", "", "\n")));
-    Path mainConfig = path.resolve("postgresql.conf");
+    Path mainConfigFile = path.resolve("postgresql.conf");
     String includeLine = "include '" + EMBEDDED_CONFIG_FILE + "'";
-    if (Files.readAllLines(mainConfig).stream().noneMatch(includeLine::equals)) {
-      Files.writeString(mainConfig, includeLine + "\n", StandardOpenOption.APPEND);
+    if (Files.readAllLines(mainConfigFile).stream().noneMatch(includeLine::equals)) {
+      Files.writeString(mainConfigFile, includeLine + "\n", StandardOpenOption.APPEND);
     }
     write(
         "pg_hba.conf",
@@ -76,14 +76,14 @@ final class PostgresDirectory {
    * a later one replaces it; what else stands there stays, except what was about another role.
    */
   void markStandby(String primaryConninfo) throws IOException {
-    Path autoConfig = path.resolve("postgresql.auto.conf");
+    Path autoConfigFile = path.resolve("postgresql.auto.conf");
     Stream<String> retainedLines =
-        Files.readAllLines(autoConfig).stream()
+        Files.readAllLines(autoConfigFile).stream()
             .filter(line -> ROLE_PARAMETERS.stream().noneMatch(line::startsWith));
-    Stream<String> conninfo = Stream.of("primary_conninfo = " + quote(primaryConninfo), "");
+    Stream<String> conninfoLines = Stream.of("primary_conninfo = " + quote(primaryConninfo), "");
     write(
         "postgresql.auto.conf",
-        Stream.concat(retainedLines, conninfo).collect(Collectors.joining("\n")));
+        Stream.concat(retainedLines, conninfoLines).collect(Collectors.joining("\n")));
     write("standby.signal", "");
   }
 
@@ -101,39 +101,39 @@ final class PostgresDirectory {
 
   /** The pid in postmaster.pid, if the file is there. */
   Optional<Long> postmasterPid() throws IOException {
-    List<String> lines = postmasterLines();
+    List<String> lines = readPidFileLines();
     return lines.isEmpty() ? Optional.empty() : Optional.of(Long.parseLong(lines.getFirst()));
   }
 
   /** The port in postmaster.pid, its fourth line, if the file is there. */
   Optional<Integer> postmasterPort() throws IOException {
-    List<String> lines = postmasterLines();
-    return lines.size() < 4
+    List<String> pidFileLines = readPidFileLines();
+    return pidFileLines.size() < 4
         ? Optional.empty()
-        : Optional.of(Integer.parseInt(lines.get(3).strip()));
+        : Optional.of(Integer.parseInt(pidFileLines.get(3).strip()));
   }
 
   /** Whether the postmaster with this pid says that it takes connections. */
   boolean isReady(long pid) throws IOException {
     // Eighth line, as pg_ctl reads it: "ready" for a primary as for a hot standby.
-    List<String> lines = postmasterLines();
-    return lines.size() >= 8
-        && lines.getFirst().equals(Long.toString(pid))
-        && lines.get(7).strip().equals("ready");
+    List<String> pidFileLines = readPidFileLines();
+    return pidFileLines.size() >= 8
+        && pidFileLines.getFirst().equals(Long.toString(pid))
+        && pidFileLines.get(7).strip().equals("ready");
   }
 
   void removePostmasterPid() throws IOException {
     Files.deleteIfExists(path.resolve(POSTMASTER_PID_FILE));
   }
 
-  private List<String> postmasterLines() throws IOException {
-    Path file = path.resolve(POSTMASTER_PID_FILE);
-    List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
-    if (isCopied(lines)) {
-      Files.delete(file);
+  private List<String> readPidFileLines() throws IOException {
+    Path pidFile = path.resolve(POSTMASTER_PID_FILE);
+    List<String> pidFileLines = Files.exists(pidFile) ? Files.readAllLines(pidFile) : List.of();
+    if (isCopiedPidFile(pidFileLines)) {
+      Files.delete(pidFile);
       return List.of();
     }
-    return lines;
+    return pidFileLines;
   }
 
   /**
@@ -141,7 +141,7 @@ final class PostgresDirectory {
    * names (PostgreSQL's miscadmin.h, {@code LOCK_FILE_LINE_DATA_DIR}). One that was moved is not
    * there any more.
    */
-  private boolean isCopied(List<String> lines) throws IOException {
+  private boolean isCopiedPidFile(List<String> lines) throws IOException {
     if (lines.size() < 2) {
       return false;
     }
@@ -152,8 +152,8 @@ final class PostgresDirectory {
 
   /** Writes the file and makes it the server's. */
   void write(String name, String content) throws IOException {
-    Path file = path.resolve(name);
-    Files.writeString(file, content);
-    settings.user().chown(file);
+    Path pidFile = path.resolve(name);
+    Files.writeString(pidFile, content);
+    settings.user().chown(pidFile);
   }
 }

@@ -235,12 +235,12 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   private void awaitReady(ChildProcess postmaster) throws IOException {
-    long limit = time.nanoTime() + START_TIMEOUT.toNanos();
+    long deadlineNanos = time.nanoTime() + START_TIMEOUT.toNanos();
     while (!directory.isReady(postmaster.pid())) {
       if (!postmaster.isAlive()) {
         throw new IOException("it exited during startup:\n" + postmaster.logTail());
       }
-      if (time.nanoTime() - limit > 0) {
+      if (time.nanoTime() - deadlineNanos > 0) {
         postmaster.killTree();
         throw new IOException(
             "not ready within " + START_TIMEOUT.toSeconds() + " s:\n" + postmaster.logTail());

@@ -32,7 +32,7 @@ final class ProcessReplacer {
                 ValueLayout.ADDRESS,
                 ValueLayout.ADDRESS,
                 ValueLayout.ADDRESS));
-    List<String> variables =
+    List<String> environmentEntries =
         environment.entrySet().stream()
             .map(variable -> variable.getKey() + "=" + variable.getValue())
             .toList();
@@ -42,7 +42,7 @@ final class ProcessReplacer {
               execve.invokeExact(
                   arena.allocateFrom(command.getFirst()),
                   toCStringArray(arena, command),
-                  toCStringArray(arena, variables));
+                  toCStringArray(arena, environmentEntries));
       throw new IOException("cannot run " + command.getFirst() + " (" + returnCode + ")");
     } catch (IOException | RuntimeException | Error e) {
       throw e;
@@ -53,10 +53,10 @@ final class ProcessReplacer {
 
   /** As C has them: an array of pointers that ends with null. */
   private static MemorySegment toCStringArray(Arena arena, List<String> values) {
-    MemorySegment array = arena.allocate(ValueLayout.ADDRESS, values.size() + 1L);
+    MemorySegment pointerArray = arena.allocate(ValueLayout.ADDRESS, values.size() + 1L);
     for (int i = 0; i < values.size(); i++) {
-      array.setAtIndex(ValueLayout.ADDRESS, i, arena.allocateFrom(values.get(i)));
+      pointerArray.setAtIndex(ValueLayout.ADDRESS, i, arena.allocateFrom(values.get(i)));
     }
-    return array;
+    return pointerArray;
   }
 }

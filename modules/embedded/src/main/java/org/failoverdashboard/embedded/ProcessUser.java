@@ -98,11 +98,11 @@ public sealed interface ProcessUser {
 
   /** Holds the answer. */
   final class Detected {
-    private static final ProcessUser USER = probe();
+    private static final ProcessUser USER = detectUser();
 
     private Detected() {}
 
-    private static ProcessUser probe() {
+    private static ProcessUser detectUser() {
       if (Platform.uid() != 0) {
         return new CurrentOsUser();
       }

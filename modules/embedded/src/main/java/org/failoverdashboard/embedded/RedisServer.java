@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One real Redis server as a child process. It is used by one thread at a time. */
 public final class RedisServer implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration SERVER_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private final RedisSettings settings;
@@ -66,7 +66,7 @@ public final class RedisServer implements AutoCloseable {
       return;
     }
     child.signal(Signal.TERM);
-    if (!child.awaitExit(TIMEOUT)) {
+    if (!child.awaitExit(SERVER_TIMEOUT)) {
       throw new EmbeddedServerException(Reason.NOT_STOPPED, "Redis did not stop within 30 s.");
     }
   }
@@ -99,12 +99,12 @@ public final class RedisServer implements AutoCloseable {
   private ChildProcess launch() throws IOException {
     ProcessUser user = new ProcessUser.CurrentOsUser();
     Path directory = Files.createDirectories(settings.directory()).toAbsolutePath();
-    Path configuration = directory.resolve("redis.conf");
-    FileOperations.recreatePrivate(configuration);
-    Files.writeString(configuration, configuration(directory));
+    Path configFile = directory.resolve("redis.conf");
+    FileOperations.recreatePrivate(configFile);
+    Files.writeString(configFile, renderConfig(directory));
     List<String> command =
         new ArrayList<>(
-            List.of(unpackExecutable(BinaryCache.of(user)).toString(), configuration.toString()));
+            List.of(unpackExecutable(BinaryCache.of(user)).toString(), configFile.toString()));
     if (settings.role() == Role.SENTINEL) {
       command.add("--sentinel");
     }
@@ -112,7 +112,7 @@ public final class RedisServer implements AutoCloseable {
   }
 
   /** In a file: the password has no place among a process's arguments. */
-  private String configuration(Path directory) {
+  private String renderConfig(Path directory) {
     List<String> lines = new ArrayList<>();
     lines.add("bind 127.0.0.1");
     lines.add("port " + port());
@@ -130,7 +130,7 @@ public final class RedisServer implements AutoCloseable {
 
   private static Path unpackExecutable(BinaryCache cache) {
     String name = "redis-server-7.0.15-" + Platform.os() + "-" + Platform.arch("amd64", "arm64");
-    Path home =
+    Path homeDirectory =
         cache.unpackIfMissing(
             name,
             (resource, target) -> {
@@ -139,13 +139,13 @@ public final class RedisServer implements AutoCloseable {
               Files.setPosixFilePermissions(
                   executable, PosixFilePermissions.fromString("rwxr-xr-x"));
             });
-    return home.resolve("redis-server");
+    return homeDirectory.resolve("redis-server");
   }
 
   private void awaitReady(ChildProcess child) throws IOException {
-    long limit = time.nanoTime() + TIMEOUT.toNanos();
+    long deadlineNanos = time.nanoTime() + SERVER_TIMEOUT.toNanos();
     while (!answersPing()) {
-      if (!child.isAlive() || time.nanoTime() - limit > 0) {
+      if (!child.isAlive() || time.nanoTime() - deadlineNanos > 0) {
         child.killTree();
         throw new IOException("it does not respond:\n" + child.logTail());
       }

@@ -64,10 +64,10 @@ public final class StagedControlDatabase implements AutoCloseable {
     PostgresServer server =
         DashboardServer.database(secrets, dataDirectory.resolveSibling("control.new"), time);
     FileOperations.remove(server.dataDirectory());
-    DataSource owner =
+    DataSource ownerDataSource =
         ControlDatabaseHandle.start(server, ControlDatabaseRoles.OWNER_ROLE, secrets).dataSource();
     return new StagedControlDatabase(
-        owner, ControlDatabaseRoles.RUNTIME_ROLE, server, dataDirectory);
+        ownerDataSource, ControlDatabaseRoles.RUNTIME_ROLE, server, dataDirectory);
   }
 
   public DataSource dataSource() {

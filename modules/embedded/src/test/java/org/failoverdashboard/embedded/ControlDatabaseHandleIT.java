@@ -91,7 +91,7 @@ class ControlDatabaseHandleIT {
 
   /** As when somebody copied the data and forgot the file: other secrets would open nothing. */
   @Test
-  void rejectsDataWithoutSecretsBeforeGeneratingNewOnes() throws IOException {
+  void refusesToGenerateNewSecretsForExistingData() throws IOException {
     Path version = Files.createDirectory(directory.resolve("control")).resolve("PG_VERSION");
     Files.writeString(version, "18\n");
 

@@ -33,7 +33,7 @@ class ControlDatabaseHostsTest {
   }
 
   @Test
-  void singleHostMayBeReadOnly() {
+  void singleControlDatabaseHostMayBeReadOnly() {
     assertThat(ControlDatabaseHosts.libertyVariables(Map.of("FAILOVER_DB_HOST", "db"))).isEmpty();
     assertThat(ControlDatabaseHosts.libertyVariables(Map.of("FAILOVER_DB_HOST", "db:1")))
         .containsEntry("CONTROL_DB_SERVER_TYPE", "any");
@@ -41,7 +41,7 @@ class ControlDatabaseHostsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a,", "a,,b", "a:0,b", "a:65536", "a:x", "a b", "a/db?ssl=false"})
-  void rejectsMalformedList(String hosts) {
+  void rejectsMalformedHostList(String hosts) {
     assertThatThrownBy(() -> ControlDatabaseHosts.fromSettings(hosts, "5432"))
         .hasMessageContaining("FAILOVER_DB_HOST must be");
   }

@@ -147,7 +147,7 @@ final class DashboardServerTest {
   }
 
   @Test
-  void instancesSharingControlDatabaseUseHostNames() throws IOException {
+  void instancesSharingControlDatabaseAreNamedAfterTheirHosts() throws IOException {
     try (DashboardServer dashboardServer = start()) {
       assertThat(readReportedSettings(dashboardServer))
           .contains("FAILOVER_OBSERVER=" + Platform.hostName());
@@ -156,8 +156,8 @@ final class DashboardServerTest {
 
   @ParameterizedTest
   @CsvSource({"'', false, large", "'', true, small", "large, true, large", "Small, false, small"})
-  void usesConfiguredTuningOrLastFleetSize(String tuning, boolean smallFleet, String expectedTuning)
-      throws IOException {
+  void tuningComesFromConfigurationOrLastFleetSize(
+      String tuning, boolean smallFleet, String expectedTuning) throws IOException {
     variables.put("FAILOVER_TUNING", tuning);
     if (smallFleet) {
       Files.createFile(
@@ -272,7 +272,7 @@ final class DashboardServerTest {
   }
 
   @Test
-  void awaitUsableReportsReadiness() {
+  void awaitUsableReturnsTrueWhenServerIsReady() {
     variables.put("HEALTH", "UP");
 
     try (DashboardServer dashboardServer = start()) {
@@ -282,7 +282,7 @@ final class DashboardServerTest {
 
   /** The demo would watch the production's clusters. */
   @Test
-  void usesAdminConfigurationOnlyWhenConfigured() throws IOException {
+  void linksAdminCenterConfigurationOnlyWhenEnabled() throws IOException {
     Path conf = Files.createDirectories(home.resolve("conf"));
     Files.writeString(conf.resolve("server.xml"), "<server/>");
     Path linkedConfig = home.resolve("data/liberty/failover/conf/server.xml");
@@ -296,7 +296,7 @@ final class DashboardServerTest {
   }
 
   @Test
-  void adminCenterGetsCopyWhenConfigurationIsNotWritable() throws IOException {
+  void adminCenterUsesCopyOfReadOnlyConfiguration() throws IOException {
     Path unwritablePath = Files.createFile(home.resolve("closed"));
     variables.put("FAILOVER_CONF", unwritablePath.resolve("conf").toString());
     variables.put("FAILOVER_ADMIN_CENTER_PASSWORD", "secret");

@@ -31,7 +31,7 @@ class OutdatedControlDatabaseTest {
   }
 
   @Test
-  void keepsRollbackCopyForPreviousRelease() throws IOException {
+  void keepsDatabaseCopyForRollbackToPreviousRelease() throws IOException {
     findWithVersion("99\n");
     assertThat(upgradeCopy).exists();
 
@@ -40,7 +40,7 @@ class OutdatedControlDatabaseTest {
   }
 
   @Test
-  void keepsCopyThatMayBeTheOnlyDatabase() throws IOException {
+  void keepsUpgradeCopyIfItMayBeTheOnlyDatabase() throws IOException {
     Files.delete(directory.resolve("control"));
 
     OutdatedControlDatabase.find(settings, new BinaryCache(directory.resolve("cache")));
@@ -49,7 +49,7 @@ class OutdatedControlDatabaseTest {
   }
 
   @Test
-  void keepsManualCopy() throws IOException {
+  void keepsManuallyCreatedDatabaseCopy() throws IOException {
     Path manualCopy = Files.createDirectory(directory.resolve("control.18"));
 
     findWithVersion("18\n");

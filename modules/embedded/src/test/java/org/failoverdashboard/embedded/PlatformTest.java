@@ -21,7 +21,7 @@ class PlatformTest {
 
   /** The service whose directory it is would not start any more. */
   @Test
-  void rejectsRootInServiceUserDirectory() throws IOException {
+  void refusesToRunAsRootInServiceUsersDirectory() throws IOException {
     Path serviceDirectory = directoryOwnedBy(1, "service");
     String owner = Files.getOwner(serviceDirectory).getName();
 
@@ -32,7 +32,7 @@ class PlatformTest {
   }
 
   @Test
-  void allowsRootWhereItRanBefore() throws IOException {
+  void allowsRootInDirectoryPreviouslyUsedByRoot() throws IOException {
     Path volume = directoryOwnedBy(1, "volume");
     assertThatCode(() -> Platform.refuseRoot(volume, false))
         .as("in a container")

@@ -142,7 +142,7 @@ class PostgresServerIT {
 
   /** With it came the other one's postmaster.pid. */
   @Test
-  void startsOnCopyOfRunningServersDirectory() throws Exception {
+  void startsOnDataDirectoryCopiedFromRunningServer() throws Exception {
     PostgresSettings settings = settings();
     PostgresSettings copySettings =
         PostgresSettings.of(

@@ -19,10 +19,10 @@ final class HostRace {
     Connection connect(String host) throws SQLException;
   }
 
-  private static final String UNABLE_TO_CONNECT = "08001";
+  private static final String UNABLE_TO_CONNECT_SQLSTATE = "08001";
 
   private final Connector connector;
-  private final Map<String, SQLException> failures = new ConcurrentSkipListMap<>();
+  private final Map<String, SQLException> failuresByHost = new ConcurrentSkipListMap<>();
 
   HostRace(Connector connector) {
     this.connector = connector;
@@ -30,7 +30,7 @@ final class HostRace {
 
   /** Returns null if every host fails. */
   @Nullable Connection connectToFirst(List<String> hosts) {
-    CompletableFuture<Optional<Connection>> winner = new CompletableFuture<>();
+    CompletableFuture<Optional<Connection>> firstConnection = new CompletableFuture<>();
     AtomicInteger pendingAttempts = new AtomicInteger(hosts.size());
     for (String host : hosts) {
       Thread.ofPlatform()
@@ -39,19 +39,19 @@ final class HostRace {
           .start(() -> {
             try {
               Connection connection = connector.connect(host);
-              if (!winner.complete(Optional.of(connection))) {
+              if (!firstConnection.complete(Optional.of(connection))) {
                 connection.close();
               }
             } catch (SQLException failure) {
-              failures.put(host, failure);
+              failuresByHost.put(host, failure);
             } finally {
               if (pendingAttempts.decrementAndGet() == 0) {
-                winner.complete(Optional.empty());
+                firstConnection.complete(Optional.empty());
               }
             }
           });
     }
-    return winner.join().orElse(null);
+    return firstConnection.join().orElse(null);
   }
 
   /**
@@ -59,14 +59,14 @@ final class HostRace {
    * as an outage.
    */
   SQLException mostRelevantFailure() {
-    return failures.values().stream()
+    return failuresByHost.values().stream()
         .filter(failure -> String.valueOf(failure.getSQLState()).matches("(28|3D)..."))
         .findFirst()
         .orElseGet(() ->
             new SQLException(
-                failures.entrySet().stream()
+                failuresByHost.entrySet().stream()
                     .map(host -> host.getKey() + ": " + host.getValue().getMessage())
                     .collect(Collectors.joining("; ", "No host accepts writes. ", "")),
-                UNABLE_TO_CONNECT));
+                UNABLE_TO_CONNECT_SQLSTATE));
   }
 }

@@ -22,10 +22,10 @@ import org.postgresql.ds.PGSimpleDataSource;
 public final class MultiHostDataSource extends PGSimpleDataSource
     implements ConnectionPoolDataSource {
   private static final long serialVersionUID = 1;
-  private static final String SCHEME = "jdbc:postgresql://";
+  private static final String URL_PREFIX = "jdbc:postgresql://";
 
   /** By host list, so that all pools of a process learn of a new primary together. */
-  private static final Map<List<String>, String> LAST_HOST = new ConcurrentHashMap<>();
+  private static final Map<List<String>, String> LAST_CONNECTED_HOSTS = new ConcurrentHashMap<>();
 
   public MultiHostDataSource() {
     setSocketFactory(PromptCloseSockets.class.getName());
@@ -47,28 +47,28 @@ public final class MultiHostDataSource extends PGSimpleDataSource
   public Connection getConnection(@Nullable String user, @Nullable String password)
       throws SQLException {
     // Liberty sets the whole list as one server name, so only the URL has the separate hosts.
-    String[] url = getUrl().substring(SCHEME.length()).split("/", 2);
-    List<String> hosts = List.of(url[0].split(",", -1));
+    String[] urlParts = getUrl().substring(URL_PREFIX.length()).split("/", 2);
+    List<String> hosts = List.of(urlParts[0].split(",", -1));
     if (hosts.size() == 1) {
       return super.getConnection(user, password);
     }
     HostRace race =
         new HostRace(host -> {
-          Connection connection = connect(SCHEME + host + "/" + url[1], user, password);
-          LAST_HOST.putIfAbsent(hosts, host);
+          Connection connection = connect(URL_PREFIX + host + "/" + urlParts[1], user, password);
+          LAST_CONNECTED_HOSTS.putIfAbsent(hosts, host);
           return connection;
         });
-    List<String> remaining = new ArrayList<>(hosts);
-    String last = LAST_HOST.get(hosts);
-    if (last != null) {
-      Connection connection = race.connectToFirst(List.of(last));
+    List<String> remainingHosts = new ArrayList<>(hosts);
+    String lastHost = LAST_CONNECTED_HOSTS.get(hosts);
+    if (lastHost != null) {
+      Connection connection = race.connectToFirst(List.of(lastHost));
       if (connection != null) {
         return connection;
       }
-      LAST_HOST.remove(hosts, last);
-      remaining.remove(last);
+      LAST_CONNECTED_HOSTS.remove(hosts, lastHost);
+      remainingHosts.remove(lastHost);
     }
-    Connection connection = race.connectToFirst(remaining);
+    Connection connection = race.connectToFirst(remainingHosts);
     if (connection == null) {
       throw race.mostRelevantFailure();
     }
@@ -81,10 +81,10 @@ public final class MultiHostDataSource extends PGSimpleDataSource
    */
   private Connection connect(String url, @Nullable String user, @Nullable String password)
       throws SQLException {
-    PGSimpleDataSource host = new PGSimpleDataSource();
-    host.setUrl(url);
-    host.setSocketTimeout(getConnectTimeout());
-    Connection connection = host.getConnection(user, password);
+    PGSimpleDataSource hostDataSource = new PGSimpleDataSource();
+    hostDataSource.setUrl(url);
+    hostDataSource.setSocketTimeout(getConnectTimeout());
+    Connection connection = hostDataSource.getConnection(user, password);
     try {
       connection.setNetworkTimeout(Runnable::run, getSocketTimeout() * 1_000);
       return connection;

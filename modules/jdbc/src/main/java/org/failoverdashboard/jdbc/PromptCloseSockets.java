@@ -25,25 +25,25 @@ public class PromptCloseSockets extends SocketFactory {
 
   @Override
   public Socket createSocket(String host, int port) {
-    throw unsupported();
+    throw unsupportedException();
   }
 
   @Override
   public Socket createSocket(InetAddress host, int port) {
-    throw unsupported();
+    throw unsupportedException();
   }
 
   @Override
   public Socket createSocket(String host, int port, InetAddress localAddress, int localPort) {
-    throw unsupported();
+    throw unsupportedException();
   }
 
   @Override
   public Socket createSocket(InetAddress host, int port, InetAddress localAddress, int localPort) {
-    throw unsupported();
+    throw unsupportedException();
   }
 
-  private static UnsupportedOperationException unsupported() {
+  private static UnsupportedOperationException unsupportedException() {
     return new UnsupportedOperationException("The driver creates only unconnected sockets.");
   }
 }

@@ -29,7 +29,7 @@ final class RecentUseValidation implements InvocationHandler {
   private final LongSupplier nanoTime;
   private long fastestNanos = Long.MAX_VALUE;
   private long sampleCount;
-  private long borrowedNanos;
+  private long lastBorrowedNanos;
 
   private RecentUseValidation(Connection connection, LongSupplier nanoTime) {
     this.connection = connection;
@@ -63,8 +63,8 @@ final class RecentUseValidation implements InvocationHandler {
    */
   private boolean isValid(int timeoutSeconds) throws SQLException {
     long now = nanoTime.getAsLong();
-    boolean recentlyUsed = now - borrowedNanos < RECENT_USE_WINDOW.toNanos();
-    borrowedNanos = now;
+    boolean recentlyUsed = now - lastBorrowedNanos < RECENT_USE_WINDOW.toNanos();
+    lastBorrowedNanos = now;
     if (recentlyUsed && sampleCount >= MIN_SAMPLES && fastestNanos > SLOW_ROUND_TRIP.toNanos()) {
       return !connection.isClosed();
     }

@@ -44,16 +44,16 @@ public final class BaselineFailover {
 
   /** Kills and replaces the primary of a three-node cluster. The caller rejoins it. */
   public Moments failOver(LabNode primary) throws SQLException, InterruptedException {
-    try (Connection session = open(primary)) {
-      Thread killer = Thread.ofVirtual().unstarted(primary.server()::killHost);
+    try (Connection session = openConnection(primary)) {
+      Thread killThread = Thread.ofVirtual().unstarted(primary.server()::killHost);
       Moments moments =
           replacePrimary(
               primary,
               () -> {
-                killer.start();
+                killThread.start();
                 awaitPrimaryDown(session, primary);
               });
-      killer.join();
+      killThread.join();
       return moments;
     }
   }
@@ -62,7 +62,7 @@ public final class BaselineFailover {
    * Makes the primary read-only, disconnects its clients and replaces it. The caller rejoins it.
    */
   public Moments switchOver(LabNode primary) throws SQLException, InterruptedException {
-    try (Connection session = open(primary)) {
+    try (Connection session = openConnection(primary)) {
       return replacePrimary(
           primary,
           () -> {
@@ -77,24 +77,24 @@ public final class BaselineFailover {
   private Moments replacePrimary(LabNode primary, Work stopWrites)
       throws SQLException, InterruptedException {
     List<LabNode> standbys = cluster.nodes().stream().filter(node -> node != primary).toList();
-    try (Standby first = new Standby(standbys.getFirst());
+    try (Standby firstStandby = new Standby(standbys.getFirst());
         Standby second = new Standby(standbys.getLast())) {
-      long start = time.nanoTime();
+      long startNanos = time.nanoTime();
       stopWrites.run();
-      double detectedMs = millisSince(start);
-      runInParallel(first::detach, second::detach);
+      double detectedMs = millisSince(startNanos);
+      runInParallel(firstStandby::detach, second::detach);
       Standby leadingStandby =
-          first.receivedLsn.compareTo(second.receivedLsn) >= 0 ? first : second;
-      Standby laggingStandby = leadingStandby == first ? second : first;
+          firstStandby.receivedLsn.compareTo(second.receivedLsn) >= 0 ? firstStandby : second;
+      Standby laggingStandby = leadingStandby == firstStandby ? second : firstStandby;
       Sql.execute(leadingStandby.controlConnection, "select pg_promote(false)");
       awaitCondition(leadingStandby.controlConnection, "not pg_is_in_recovery()");
-      double promotedMs = millisSince(start);
+      double promotedMs = millisSince(startNanos);
       AlterSystem.writeAndReload(
           laggingStandby.controlConnection,
           "primary_conninfo",
           cluster.conninfo(laggingStandby.node, leadingStandby.node));
       leadingStandby.writer.commit(time.now().toEpochMilli(), time.now());
-      return new Moments(detectedMs, promotedMs, millisSince(start));
+      return new Moments(detectedMs, promotedMs, millisSince(startNanos));
     }
   }
 
@@ -107,7 +107,7 @@ public final class BaselineFailover {
 
     Standby(LabNode node) throws SQLException {
       this.node = node;
-      this.controlConnection = open(node);
+      this.controlConnection = openConnection(node);
       this.writer = WriterSession.open(node.address(), cluster.writer(), TIMEOUT);
       writer.isWritable();
     }
@@ -135,7 +135,7 @@ public final class BaselineFailover {
     return (time.nanoTime() - nanoTime) / 1e6;
   }
 
-  private Connection open(LabNode node) throws SQLException {
+  private Connection openConnection(LabNode node) throws SQLException {
     Credentials credentials = cluster.observer();
     return DriverManager.getConnection(
         "jdbc:postgresql://"
@@ -155,7 +155,7 @@ public final class BaselineFailover {
     } catch (SQLException connectionLost) {
       // Expected after the kill.
     }
-    try (Connection probeConnection = open(oldPrimary)) {
+    try (Connection probeConnection = openConnection(oldPrimary)) {
       throw new LabException(oldPrimary.name() + " still responds " + probeConnection + ".");
     } catch (SQLException connectionRefused) {
       // Expected after the kill.
@@ -164,9 +164,9 @@ public final class BaselineFailover {
 
   private void awaitCondition(Connection connection, String condition)
       throws SQLException, InterruptedException {
-    long limit = time.nanoTime() + TIMEOUT.toNanos();
+    long deadlineNanos = time.nanoTime() + TIMEOUT.toNanos();
     while (!isTrue(connection, condition)) {
-      if (time.nanoTime() - limit > 0) {
+      if (time.nanoTime() - deadlineNanos > 0) {
         throw new LabException(
             "Timed out after " + TIMEOUT.toSeconds() + " s waiting for " + condition);
       }

@@ -23,7 +23,7 @@ public final class DashboardClient {
 
   private final BoundedHttpClient http = BoundedHttpClient.create();
   private final URI baseUri;
-  private final String authorization;
+  private final String authorizationHeader;
 
   /**
    * What came back, whatever the status.
@@ -35,7 +35,7 @@ public final class DashboardClient {
   private DashboardClient(URI baseUri, String password) {
     byte[] credentialBytes = ("admin:" + password).getBytes(StandardCharsets.UTF_8);
     this.baseUri = baseUri;
-    this.authorization = "Basic " + Base64.getEncoder().encodeToString(credentialBytes);
+    this.authorizationHeader = "Basic " + Base64.getEncoder().encodeToString(credentialBytes);
   }
 
   public static DashboardClient of(DashboardServer dashboardServer) {
@@ -52,7 +52,7 @@ public final class DashboardClient {
    * @throws LabException when Failover Dashboard does not answer or refuses
    */
   public JsonNode get(String path) {
-    return requireSuccess("GET", path, exchange(request(path).GET()));
+    return requireSuccess("GET", path, exchange(requestBuilder(path).GET()));
   }
 
   /**
@@ -62,7 +62,7 @@ public final class DashboardClient {
    */
   public JsonNode postYaml(String path, String yaml) {
     HttpRequest.Builder request =
-        request(path)
+        requestBuilder(path)
             .header("Content-Type", "application/yaml")
             .timeout(DOCUMENT_TIMEOUT)
             .POST(BodyPublishers.ofString(yaml));
@@ -72,7 +72,7 @@ public final class DashboardClient {
   /** Sends a JSON document and returns what came back, whatever the status. */
   public Answer send(String method, String path, String json) {
     return exchange(
-        request(path)
+        requestBuilder(path)
             .header("Accept", "application/json")
             .header("Content-Type", "application/json")
             .method(method, BodyPublishers.ofString(json)));
@@ -81,17 +81,17 @@ public final class DashboardClient {
   /** Puts a JSON document in the place of the version that was seen. */
   public Answer replace(String path, String version, String json) {
     return exchange(
-        request(path)
+        requestBuilder(path)
             .header("Accept", "application/json")
             .header("Content-Type", "application/json")
             .header("If-Match", version)
             .PUT(BodyPublishers.ofString(json)));
   }
 
-  private HttpRequest.Builder request(String path) {
+  private HttpRequest.Builder requestBuilder(String path) {
     return HttpRequest.newBuilder(baseUri.resolve(path))
         .timeout(REQUEST_TIMEOUT)
-        .header("Authorization", authorization);
+        .header("Authorization", authorizationHeader);
   }
 
   private static JsonNode requireSuccess(String method, String path, Answer answer) {
@@ -105,8 +105,8 @@ public final class DashboardClient {
   private Answer exchange(HttpRequest.Builder request) {
     try {
       HttpResponse<String> response = http.send(request.build());
-      String version = response.headers().firstValue("ETag").orElse("");
-      return new Answer(response.statusCode(), version, parseJson(response.body()));
+      String etag = response.headers().firstValue("ETag").orElse("");
+      return new Answer(response.statusCode(), etag, parseJson(response.body()));
     } catch (IOException e) {
       throw new LabException("Failover Dashboard at " + baseUri + " does not respond: " + e, e);
     } catch (InterruptedException e) {
@@ -119,7 +119,7 @@ public final class DashboardClient {
   private static JsonNode parseJson(String body) {
     try {
       return JSON.readTree(body);
-    } catch (IOException notJson) {
+    } catch (IOException parseFailure) {
       return JSON.getNodeFactory().textNode(body);
     }
   }

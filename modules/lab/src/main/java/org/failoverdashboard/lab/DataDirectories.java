@@ -84,7 +84,7 @@ public final class DataDirectories {
     @Override
     public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes)
         throws IOException {
-      Files.createDirectories(target(directory));
+      Files.createDirectories(targetPath(directory));
       // PostgreSQL does not start if a slot has a directory but no state file.
       return emptiedDirectories.contains(SLOTS_DIRECTORY)
               && directory.equals(from.resolve(SLOTS_DIRECTORY))
@@ -112,7 +112,7 @@ public final class DataDirectories {
     /** A running server may drop a file meanwhile; its WAL tells so. */
     private void copyIfExists(Path file) throws IOException {
       try {
-        Files.copy(file, target(file), StandardCopyOption.COPY_ATTRIBUTES);
+        Files.copy(file, targetPath(file), StandardCopyOption.COPY_ATTRIBUTES);
       } catch (NoSuchFileException e) {
         if (Files.exists(file)) {
           throw e;
@@ -121,14 +121,14 @@ public final class DataDirectories {
     }
 
     private boolean isExcluded(Path relativePath) {
-      String name = relativePath.getFileName().toString();
+      String fileName = relativePath.getFileName().toString();
       return relativePath.equals(CONTROL_FILE)
-          || EXCLUDED_FILES.contains(name)
-          || name.startsWith("pgsql_tmp")
+          || EXCLUDED_FILES.contains(fileName)
+          || fileName.startsWith("pgsql_tmp")
           || emptiedDirectories.contains(relativePath.getName(0).toString());
     }
 
-    private Path target(Path file) {
+    private Path targetPath(Path file) {
       return to.resolve(from.relativize(file).toString());
     }
   }

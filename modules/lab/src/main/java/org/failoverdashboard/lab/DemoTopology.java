@@ -45,7 +45,7 @@ public final class DemoTopology {
           new RegionForm("ap-northeast-1", "Tokyo", 35.68, 139.77, "asia-tokyo", null),
           new RegionForm("ap-southeast-2", "Sydney", -33.87, 151.21, "australia-sydney", null));
 
-  private static final Map<String, List<String>> TAGS =
+  private static final Map<String, List<String>> TAGS_BY_CLUSTER =
       Map.of(
           "orders", List.of("team:payments", "tier-1"),
           "catalog", List.of("team:shop", "tier-2"));
@@ -118,7 +118,7 @@ public final class DemoTopology {
             ? null
             : PolicyForm.fastest(CATALOG_MAX_LOSS_BYTES, null, null),
         null,
-        TAGS.get(cluster.name()),
+        TAGS_BY_CLUSTER.get(cluster.name()),
         cluster.nodes().stream().map(node -> nodeForm(cluster, node, node == primary)).toList());
   }
 

@@ -126,7 +126,7 @@ public final class LabCluster implements AutoCloseable {
    * Runs a statement on the primary that gives the dashboard's user more than roles.sql does, and
    * waits for the standbys.
    */
-  private void grant(String statement) {
+  private void executeGrant(String statement) {
     LabNode primary = primary().orElseThrow();
     SqlClient.on(primary).execute("SET synchronous_commit = local", statement);
     String replayedSql =
@@ -143,13 +143,13 @@ public final class LabCluster implements AutoCloseable {
 
   /** Adds the optional privilege of roles.sql that detects diverged timelines. */
   public void grantHistoryFiles() {
-    grant(
+    executeGrant(
         "GRANT EXECUTE ON FUNCTION pg_read_file(text, bigint, bigint, boolean) TO failover_watch");
   }
 
   /** For tests of what only a superuser can do. */
   public void grantSuperuser() {
-    grant("ALTER ROLE failover SUPERUSER");
+    executeGrant("ALTER ROLE failover SUPERUSER");
   }
 
   /** The user of the dashboard and the standbys, with the privileges of roles.sql. */
@@ -190,9 +190,9 @@ public final class LabCluster implements AutoCloseable {
   }
 
   public boolean await(BooleanSupplier condition) {
-    long limit = time.nanoTime() + STREAMING_TIMEOUT.toNanos();
+    long deadlineNanos = time.nanoTime() + STREAMING_TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
-      if (time.nanoTime() - limit > 0) {
+      if (time.nanoTime() - deadlineNanos > 0) {
         return false;
       }
       try {
@@ -243,7 +243,7 @@ public final class LabCluster implements AutoCloseable {
           primary.server().dataDirectory(), standby.server().dataDirectory());
       standby.server().markStandby(conninfo(standby, primary));
     }
-    startAll();
+    startAllNodes();
     if (!awaitStreaming(primary)) {
       throw new IOException("its standbys do not stream; see the logs in " + spec.directory());
     }
@@ -257,7 +257,7 @@ public final class LabCluster implements AutoCloseable {
   }
 
   private void createRolesAndTable(LabNode primary) throws SQLException, IOException {
-    execute(
+    executeSql(
         primary,
         "postgres",
         rolesScript(),
@@ -265,14 +265,14 @@ public final class LabCluster implements AutoCloseable {
             .formatted(secrets.observer()),
         "CREATE ROLE writer LOGIN PASSWORD '%s'".formatted(secrets.writer()),
         "CREATE DATABASE app OWNER writer STRATEGY file_copy");
-    execute(
+    executeSql(
         primary,
         "app",
         "SET ROLE writer",
         "CREATE TABLE ticks (id bigint PRIMARY KEY, at timestamptz NOT NULL)");
   }
 
-  private static void execute(LabNode node, String database, String... commands)
+  private static void executeSql(LabNode node, String database, String... commands)
       throws SQLException {
     try (Connection connection = node.server().connect(database)) {
       // There is no standby yet to wait for.
@@ -281,7 +281,7 @@ public final class LabCluster implements AutoCloseable {
     }
   }
 
-  private void startAll() {
+  private void startAllNodes() {
     List<CompletableFuture<Void>> startFutures =
         nodes.stream()
             .map(node -> CompletableFuture.runAsync(node.server()::start, EXECUTOR))

@@ -150,10 +150,10 @@ public final class LabDashboard implements AutoCloseable {
    * @throws LabException with what it says instead, when that takes too long
    */
   public void awaitHealthy() {
-    long limit = time.nanoTime() + HEALTHY_TIMEOUT.toNanos();
+    long deadlineNanos = time.nanoTime() + HEALTHY_TIMEOUT.toNanos();
     for (LabCluster cluster : lab().clusters()) {
       while (!isHealthy(cluster)) {
-        if (time.nanoTime() - limit > 0) {
+        if (time.nanoTime() - deadlineNanos > 0) {
           throw new LabException(
               "Cluster " + cluster.name() + " did not become healthy in time: " + status(cluster));
         }

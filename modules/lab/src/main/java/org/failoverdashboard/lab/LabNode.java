@@ -70,9 +70,9 @@ public record LabNode(
 
   /** How this node reaches its primary; contains the password. */
   String conninfo(LabNode primary, String user, String password) {
-    HostPort address = primary.replicationAddress();
+    HostPort primaryAddress = primary.replicationAddress();
     return "host=%s port=%d user=%s password=%s application_name=%s sslmode=disable gssencmode=disable"
-        .formatted(address.host(), address.port(), user, password, name);
+        .formatted(primaryAddress.host(), primaryAddress.port(), user, password, name);
   }
 
   @Override

@@ -37,12 +37,12 @@ public final class LabPgBouncer implements AutoCloseable {
     homeDirectory = Files.createDirectories(directory.resolve("pgbouncer-" + port));
     login = cluster.writer();
     ProcessUser.detect().chown(homeDirectory);
-    write(
+    writeFile(
         homeDirectory.resolve("users"),
         "\"%s\" \"%s\"\n".formatted(login.user(), login.password()));
     for (LabNode node : cluster.nodes()) {
       HostPort server = backendAddress.apply(node);
-      write(
+      writeFile(
           file(node.name()),
           """
           [databases]
@@ -78,7 +78,7 @@ public final class LabPgBouncer implements AutoCloseable {
     }
   }
 
-  private static void write(Path file, String text) throws IOException {
+  private static void writeFile(Path file, String text) throws IOException {
     ProcessUser.detect().chown(Files.writeString(file, text));
   }
 
@@ -106,19 +106,19 @@ public final class LabPgBouncer implements AutoCloseable {
 
   /** Connects as an application does. */
   public Connection connect() throws SQLException {
-    return open(DATABASE + "?prepareThreshold=0");
+    return openConnection(DATABASE + "?prepareThreshold=0");
   }
 
   /** Connects to a database that the inventory does not list, like that of another cluster. */
   public Connection connectToUndeclared() throws SQLException {
-    return open("undeclared?prepareThreshold=0");
+    return openConnection("undeclared?prepareThreshold=0");
   }
 
   public Connection console() throws SQLException {
-    return open("pgbouncer?preferQueryMode=simple&replication=database");
+    return openConnection("pgbouncer?preferQueryMode=simple&replication=database");
   }
 
-  private Connection open(String path) throws SQLException {
+  private Connection openConnection(String path) throws SQLException {
     return DriverManager.getConnection(
         "jdbc:postgresql://127.0.0.1:" + port + "/" + path + "&socketTimeout=50",
         login.user(),

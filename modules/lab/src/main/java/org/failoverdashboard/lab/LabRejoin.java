@@ -37,7 +37,7 @@ record LabRejoin(LabCluster cluster, LabNode node, LabNode primary) {
   private void copyAndStart() {
     node.server().killHost();
     try {
-      cloneRunning(primary, node.server().dataDirectory());
+      clonePrimary(primary, node.server().dataDirectory());
     } catch (SQLException | IOException e) {
       throw new LabException(
           "Cannot copy " + primary.name() + " to " + node.name() + ": " + e.getMessage(), e);
@@ -51,14 +51,14 @@ record LabRejoin(LabCluster cluster, LabNode node, LabNode primary) {
    * without pg_basebackup, by the manual's low-level backup ("Making a Base Backup Using the Low
    * Level API").
    */
-  private static void cloneRunning(LabNode primary, Path to) throws SQLException, IOException {
+  private static void clonePrimary(LabNode primary, Path to) throws SQLException, IOException {
     try (Connection connection = primary.server().connect("postgres")) {
       Sql.execute(connection, "SELECT pg_backup_start('rejoin', fast => true)");
       DataDirectories.clear(to);
       DataDirectories.copyRunning(primary.server().dataDirectory(), to);
       String stopBackupSql = "SELECT labelfile FROM pg_backup_stop(wait_for_archive => false)";
-      String label = Sql.one(connection, stopBackupSql, row -> row.getString(1));
-      Files.writeString(to.resolve("backup_label"), label);
+      String backupLabel = Sql.one(connection, stopBackupSql, row -> row.getString(1));
+      Files.writeString(to.resolve("backup_label"), backupLabel);
     }
   }
 }

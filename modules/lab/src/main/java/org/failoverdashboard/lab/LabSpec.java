@@ -51,15 +51,15 @@ public record LabSpec(
 
   /** A synchronous cluster with one node in each region, named {@code <cluster>-<region>}. */
   public static LabSpec synchronous(String name, Path directory, String... regions) {
-    return across(name, directory, true, regions);
+    return acrossRegions(name, directory, true, regions);
   }
 
   /** An asynchronous one. */
   public static LabSpec asynchronous(String name, Path directory, String... regions) {
-    return across(name, directory, false, regions);
+    return acrossRegions(name, directory, false, regions);
   }
 
-  private static LabSpec across(
+  private static LabSpec acrossRegions(
       String name, Path directory, boolean synchronous, String... regions) {
     List<NodeSpec> nodes = new ArrayList<>();
     for (String region : regions) {

@@ -21,23 +21,23 @@ public final class Pgbench implements AutoCloseable {
     if (!Files.exists(EXECUTABLE)) {
       throw new LabException("pgbench is missing. Run sudo apt-get install postgresql.");
     }
-    PostgresSettings server = node.server().settings();
+    PostgresSettings serverSettings = node.server().settings();
     List<String> command =
         new ArrayList<>(
             List.of(
                 EXECUTABLE.toString(),
                 "-h127.0.0.1",
-                "-p" + server.port(),
-                "-U" + server.superuser()));
+                "-p" + serverSettings.port(),
+                "-U" + serverSettings.superuser()));
     command.addAll(List.of(options));
     try {
       process =
           ChildProcess.start(
-              server.user(),
+              serverSettings.user(),
               command,
-              Map.of("PGPASSWORD", server.password(), "PGDATABASE", "postgres"),
-              server.dataDirectory(),
-              server.log().resolveSibling("pgbench.log"));
+              Map.of("PGPASSWORD", serverSettings.password(), "PGDATABASE", "postgres"),
+              serverSettings.dataDirectory(),
+              serverSettings.log().resolveSibling("pgbench.log"));
     } catch (IOException e) {
       throw new LabException("Cannot start pgbench", e);
     }

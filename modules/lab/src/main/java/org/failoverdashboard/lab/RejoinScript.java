@@ -9,7 +9,7 @@ import java.nio.file.StandardCopyOption;
 
 /** Provides the rejoin command that turns a former lab primary into a standby. */
 public final class RejoinScript {
-  private static final String NAME = "rejoin.sh";
+  private static final String FILE_NAME = "rejoin.sh";
 
   private RejoinScript() {}
 
@@ -21,24 +21,24 @@ public final class RejoinScript {
    * @return for {@code FAILOVER_REJOIN_COMMAND}; relative, so that no path with a space is in it
    */
   public static String install(Path directory, Path workingDirectory) {
-    try (InputStream script = RejoinScript.class.getResourceAsStream(NAME)) {
+    try (InputStream script = RejoinScript.class.getResourceAsStream(FILE_NAME)) {
       if (script == null) {
-        throw new IllegalStateException(NAME + " is not on the class path");
+        throw new IllegalStateException(FILE_NAME + " is not on the class path");
       }
-      Path scriptPath = directory.resolve(NAME);
+      Path scriptPath = directory.resolve(FILE_NAME);
       Files.copy(script, scriptPath, StandardCopyOption.REPLACE_EXISTING);
       return "bash "
           + workingDirectory.relativize(scriptPath)
           + " {cluster} {node} {primary} {mode}";
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot write " + directory.resolve(NAME), e);
+      throw new UncheckedIOException("Cannot write " + directory.resolve(FILE_NAME), e);
     }
   }
 
   /** Returns a value for {@code FAILOVER_RESTART_COMMAND} that uses the installed script. */
   public static String restartCommand(Path directory, Path workingDirectory) {
     return "/usr/bin/env bash "
-        + workingDirectory.relativize(directory.resolve(NAME))
+        + workingDirectory.relativize(directory.resolve(FILE_NAME))
         + " {cluster} {node} - restart";
   }
 }

@@ -6,7 +6,7 @@ import org.failoverdashboard.embedded.Signal;
 
 /** Slows replay as a CPU limit would, by stopping the startup process for most of the time. */
 public final class ReplayThrottle implements AutoCloseable {
-  private static final long PERIOD_NANOS = Duration.ofMillis(100).toNanos();
+  private static final long THROTTLE_PERIOD_NANOS = Duration.ofMillis(100).toNanos();
 
   private final Thread thread;
   private volatile double runFraction;
@@ -29,9 +29,9 @@ public final class ReplayThrottle implements AutoCloseable {
 
   private void throttle(ProcessHandle startupProcess) {
     while (!Thread.currentThread().isInterrupted()) {
-      long runNanos = (long) (runFraction * PERIOD_NANOS);
+      long runNanos = (long) (runFraction * THROTTLE_PERIOD_NANOS);
       Signal.STOP.sendTo(startupProcess);
-      LockSupport.parkNanos(PERIOD_NANOS - runNanos);
+      LockSupport.parkNanos(THROTTLE_PERIOD_NANOS - runNanos);
       Signal.CONT.sendTo(startupProcess);
       LockSupport.parkNanos(runNanos);
     }

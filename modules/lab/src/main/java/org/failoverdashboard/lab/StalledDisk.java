@@ -74,7 +74,7 @@ public final class StalledDisk implements AutoCloseable {
       while (true) {
         statement.execute(COMMIT_SQL);
       }
-    } catch (SQLException sessionClosed) {
+    } catch (SQLException closedException) {
       // The end of it.
     }
   }

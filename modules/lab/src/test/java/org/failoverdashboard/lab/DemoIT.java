@@ -23,7 +23,7 @@ class DemoIT {
   @TempDir private Path directory;
 
   @Test
-  void isControlledFromAnotherProcess() {
+  void demoCanBeControlledFromAnotherProcess() {
     assertThatThrownBy(() -> LabClient.in(directory))
         .hasMessageContaining("No lab is running here");
     LabCluster orders = LabCluster.start(DemoTopology.orders(directory), time);

@@ -29,15 +29,15 @@ public record CliArguments(List<String> words, Map<String, String> options) {
         positionals.add(argument);
         continue;
       }
-      String name = argument.substring(2);
-      if (!knownOptions.contains(name)) {
+      String optionName = argument.substring(2);
+      if (!knownOptions.contains(optionName)) {
         throw new LauncherException(
             "Unknown option " + argument + ". Run ./failover bench --help to list the options.");
       }
       if (++i == arguments.size()) {
         throw new LauncherException("The option " + argument + " needs a value.");
       }
-      options.put(name, arguments.get(i));
+      options.put(optionName, arguments.get(i));
     }
     return new CliArguments(List.copyOf(positionals), Map.copyOf(options));
   }
@@ -61,16 +61,16 @@ public record CliArguments(List<String> words, Map<String, String> options) {
 
   /** Returns an option as a positive integer. */
   public int count(String name, int defaultValue) {
-    String value = option(name, Integer.toString(defaultValue));
+    String optionValue = option(name, Integer.toString(defaultValue));
     try {
-      int count = Integer.parseInt(value);
+      int count = Integer.parseInt(optionValue);
       if (count > 0) {
         return count;
       }
-    } catch (NumberFormatException notANumber) {
+    } catch (NumberFormatException parseFailure) {
       // Reported below.
     }
-    throw new LauncherException("--" + name + " must be a positive integer, not " + value);
+    throw new LauncherException("--" + name + " must be a positive integer, not " + optionValue);
   }
 
   /**

@@ -41,10 +41,10 @@ public final class CliConsole {
 
   /** Like {@link #step}, but returns the task's result. */
   public <T> T stepWithResult(String description, Supplier<T> task) {
-    long start = time.nanoTime();
+    long startNanos = time.nanoTime();
     Future<?> progressTicker =
         PROGRESS_SCHEDULER.scheduleAtFixedRate(
-            () -> printProgress(description, start), 0, 500, TimeUnit.MILLISECONDS);
+            () -> printProgress(description, startNanos), 0, 500, TimeUnit.MILLISECONDS);
     String outcome = "failed";
     try {
       T result = task.get();
@@ -52,7 +52,7 @@ public final class CliConsole {
       return result;
     } finally {
       progressTicker.cancel(false);
-      printOutcome(description, outcome, start);
+      printOutcome(description, outcome, startNanos);
     }
   }
 

@@ -13,8 +13,8 @@ final class CliErrorFormatter {
   private CliErrorFormatter() {}
 
   static String format(RuntimeException failure) {
-    String message = withCommandName(describe(failure));
-    if (mentions(failure, DISK_FULL_MESSAGE) && !message.contains("disk")) {
+    String message = withCommandName(describeFailure(failure));
+    if (anyCauseMentions(failure, DISK_FULL_MESSAGE) && !message.contains("disk")) {
       return message + "\nThe disk is full: free about 1 GB and try again.";
     }
     return message;
@@ -26,7 +26,7 @@ final class CliErrorFormatter {
   }
 
   /** Avoids the class name that a wrapper exception uses as its default message. */
-  private static String describe(RuntimeException failure) {
+  private static String describeFailure(RuntimeException failure) {
     String message = String.valueOf(failure.getMessage());
     Throwable cause = failure.getCause();
     if (!(failure instanceof UncheckedIOException) || cause == null) {
@@ -46,7 +46,7 @@ final class CliErrorFormatter {
     };
   }
 
-  private static boolean mentions(Throwable failure, String text) {
+  private static boolean anyCauseMentions(Throwable failure, String text) {
     return Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
         .anyMatch(cause -> String.valueOf(cause.getMessage()).contains(text));
   }

@@ -35,11 +35,11 @@ public record CommandContext(
   static CommandContext ofProcess(@Nullable Path data, boolean unprivileged) {
     List<String> arguments = data == null ? List.of() : List.of("--data", data.toString());
     Time time = new SystemTime();
-    Path repository =
+    Path repositoryRoot =
         Path.of(System.getProperty("failover.repository", ".")).toAbsolutePath().normalize();
-    Map<String, String> variables =
-        SettingsLoader.load(repository, System.getenv(), arguments, unprivileged);
-    return new CommandContext(repository, variables, time, new CliConsole(System.out, time));
+    Map<String, String> settings =
+        SettingsLoader.load(repositoryRoot, System.getenv(), arguments, unprivileged);
+    return new CommandContext(repositoryRoot, settings, time, new CliConsole(System.out, time));
   }
 
   /** Rejects invalid settings and warns about ignored ones. */
@@ -67,9 +67,9 @@ public record CommandContext(
 
   /** Polls a condition and returns whether it became true before the timeout. */
   public boolean await(Duration timeout, Duration pollInterval, BooleanSupplier condition) {
-    long limit = time.nanoTime() + timeout.toNanos();
+    long deadlineNanos = time.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean()) {
-      if (time.nanoTime() - limit > 0) {
+      if (time.nanoTime() - deadlineNanos > 0) {
         return false;
       }
       pause(pollInterval);

@@ -19,11 +19,11 @@ public final class DataOption {
   /** Returns the absolute path of the data directory. */
   public Path resolve(CommandContext commandContext) {
     Map<String, String> variables = commandContext.variables();
-    String home = variables.getOrDefault("HOME", System.getProperty("user.home"));
+    String homeDirectory = variables.getOrDefault("HOME", System.getProperty("user.home"));
     Path configuredPath =
         Path.of(
             variables.getOrDefault(
-                "FAILOVER_DATA", Path.of(home, ".failover-dashboard").toString()));
+                "FAILOVER_DATA", Path.of(homeDirectory, ".failover-dashboard").toString()));
     return Objects.requireNonNullElse(directory, configuredPath).toAbsolutePath().normalize();
   }
 }

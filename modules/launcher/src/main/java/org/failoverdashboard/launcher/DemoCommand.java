@@ -30,19 +30,19 @@ final class DemoCommand implements LauncherCommand {
 
   @Override
   public void run(CommandContext commandContext) {
-    Path directory = directory(commandContext);
-    StateDirectory.lockAndClear(directory, "The demo");
+    Path demoDirectory = directory(commandContext);
+    StateDirectory.lockAndClear(demoDirectory, "The demo");
     LabDashboard demo =
         LabDashboard.starting(
             new LabDashboard.Options(
                 commandContext.repository(),
-                directory,
+                demoDirectory,
                 commandContext.httpPort(),
                 commandContext.httpsPort(),
                 forwardedSettings(commandContext)),
             commandContext.time());
     ShutdownHook.register("end-demo", demo::close);
-    startDemo(demo, directory, commandContext.console());
+    startDemo(demo, demoDirectory, commandContext.console());
     printInstructions(demo, commandContext);
     // Restarts a stalled instance. After any other exit, the clusters stay up for inspection.
     var _ = demo.program().liberty().awaitEnd();
@@ -71,12 +71,12 @@ final class DemoCommand implements LauncherCommand {
                 .passwordOf("metrics"));
   }
 
-  private static void startDemo(LabDashboard demo, Path directory, CliConsole console) {
+  private static void startDemo(LabDashboard demo, Path demoDirectory, CliConsole console) {
     console.step(
         "Starting two PostgreSQL clusters, seven servers",
         () ->
             demo.startLab(
-                List.of(DemoTopology.orders(directory), DemoTopology.catalog(directory))));
+                List.of(DemoTopology.orders(demoDirectory), DemoTopology.catalog(demoDirectory))));
     for (LabCluster cluster : demo.lab().clusters()) {
       RegionLatency.apply(cluster, DemoTopology.INSTANCE_REGION);
     }
@@ -89,7 +89,7 @@ final class DemoCommand implements LauncherCommand {
 
   private static void printInstructions(LabDashboard demo, CommandContext commandContext) {
     CliConsole console = commandContext.console();
-    URI page = demo.program().uri();
+    URI dashboardUri = demo.program().uri();
     console.print("");
     console.print(DemoStatusCommand.formatTable(demo.lab().status()));
     console.print(
@@ -105,7 +105,7 @@ final class DemoCommand implements LauncherCommand {
         Ctrl-C stops the demo and everything it started.
         """
             .formatted(
-                page,
+                dashboardUri,
                 demo.program().adminPassword(),
                 DemoStatusCommand.primaryPid(demo.lab().status()),
                 directory(commandContext),

@@ -73,18 +73,18 @@ public final class Main {
   }
 
   private static int execute(CommandSpec command, Terminal terminal) {
-    Path data = command.commandLine().getParseResult().matchedOptionValue("--data", null);
+    Path dataDir = command.commandLine().getParseResult().matchedOptionValue("--data", null);
     if (command.userObject() instanceof LauncherCommand launcherCommand) {
-      launcherCommand.run(CommandContext.ofProcess(data, launcherCommand.isUnprivileged()));
+      launcherCommand.run(CommandContext.ofProcess(dataDir, launcherCommand.isUnprivileged()));
       return ExitStatus.OK.code();
     }
-    CommandContext context = CommandContext.ofProcess(data, true);
+    CommandContext context = CommandContext.ofProcess(dataDir, true);
     return ((ClientCommand) command.userObject())
         .execute(
             new ClientEnvironment(
                 context.variables(),
                 context.http(),
-                () -> adminPassword(context, data == null),
+                () -> adminPassword(context, dataDir == null),
                 terminal,
                 context.time()));
   }

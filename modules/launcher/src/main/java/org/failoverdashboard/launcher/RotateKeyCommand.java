@@ -49,13 +49,13 @@ final class RotateKeyCommand implements LauncherCommand {
   }
 
   private void rotateFromEnvironment(CommandContext commandContext) {
-    String key = requireVariable(commandContext, KEY_VARIABLE);
-    String previous = requireVariable(commandContext, PREVIOUS_KEY_VARIABLE);
-    if (key.equals(previous)) {
+    String newKey = requireVariable(commandContext, KEY_VARIABLE);
+    String previousKey = requireVariable(commandContext, PREVIOUS_KEY_VARIABLE);
+    if (newKey.equals(previousKey)) {
       throw new LauncherException(
           KEY_VARIABLE + " and " + PREVIOUS_KEY_VARIABLE + " are the same key.");
     }
-    reencrypt(commandContext, key, previous);
+    reencryptSecrets(commandContext, newKey, previousKey);
     commandContext
         .console()
         .print(
@@ -64,19 +64,19 @@ final class RotateKeyCommand implements LauncherCommand {
   }
 
   private void rotateInDataDirectory(CommandContext commandContext) {
-    Path data = dataOption.resolve(commandContext);
-    if (!InstallationSecrets.existIn(data)) {
+    Path dataDir = dataOption.resolve(commandContext);
+    if (!InstallationSecrets.existIn(dataDir)) {
       throw new LauncherException(
           "There is no secrets.properties in %s. Specify the data directory with --data, or set %s and %s."
-              .formatted(data, KEY_VARIABLE, PREVIOUS_KEY_VARIABLE));
+              .formatted(dataDir, KEY_VARIABLE, PREVIOUS_KEY_VARIABLE));
     }
-    StateDirectory.lock(data, "Failover Dashboard");
-    InstallationSecrets secrets = InstallationSecrets.withNewKey(data);
-    reencrypt(commandContext, secrets.secretKey(), String.valueOf(secrets.previousKey()));
-    InstallationSecrets.keyReplaced(data, commandContext.time().now());
+    StateDirectory.lock(dataDir, "Failover Dashboard");
+    InstallationSecrets secrets = InstallationSecrets.withNewKey(dataDir);
+    reencryptSecrets(commandContext, secrets.secretKey(), String.valueOf(secrets.previousKey()));
+    InstallationSecrets.keyReplaced(dataDir, commandContext.time().now());
     commandContext
         .console()
-        .print("The new key is in " + data.resolve("secrets.properties") + ": back it up.");
+        .print("The new key is in " + dataDir.resolve("secrets.properties") + ": back it up.");
   }
 
   private static String requireVariable(CommandContext commandContext, String name) {
@@ -89,9 +89,9 @@ final class RotateKeyCommand implements LauncherCommand {
     return key;
   }
 
-  private void reencrypt(CommandContext commandContext, String key, String previous) {
-    Path data = dataOption.resolve(commandContext);
-    try (ControlDatabaseHandle control = commandContext.openControlDatabase(data)) {
+  private void reencryptSecrets(CommandContext commandContext, String key, String previous) {
+    Path dataDir = dataOption.resolve(commandContext);
+    try (ControlDatabaseHandle control = commandContext.openControlDatabase(dataDir)) {
       boolean skipUnreadable = leaveUnreadable == OnOff.ON;
       printResult(
           SecretTools.reencrypt(control.dataSource(), key, previous, skipUnreadable),

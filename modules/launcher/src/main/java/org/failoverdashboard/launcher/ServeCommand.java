@@ -35,9 +35,9 @@ final class ServeCommand implements LauncherCommand {
         serverVariables,
         "FAILOVER_SECRET_KEY",
         "the key that all instances share. Generate one with: openssl rand -base64 32");
-    Path data = dataOption.resolve(commandContext);
+    Path dataDirectory = dataOption.resolve(commandContext);
     StateDirectory.lock(
-        data,
+        dataDirectory,
         "Failover Dashboard",
         () ->
             LibertyServer.checkPorts(
@@ -45,12 +45,12 @@ final class ServeCommand implements LauncherCommand {
     commandContext.warnAboutListenAddresses();
     Map<String, String> variables = new HashMap<>();
     variables.put("FAILOVER_OBSERVER", Platform.hostName());
-    variables.put("FAILOVER_HISTORY_JOURNAL", data.resolve("journal").toString());
+    variables.put("FAILOVER_HISTORY_JOURNAL", dataDirectory.resolve("journal").toString());
     variables.putAll(serverVariables);
     LibertySettings settings =
         LibertySettings.ofBuild(
                 commandContext.repository(),
-                data.resolve("liberty"),
+                dataDirectory.resolve("liberty"),
                 commandContext.httpPort(),
                 commandContext.httpsPort())
             .with(variables);

@@ -25,21 +25,21 @@ final class SettingAliases {
    * the precedence of sources does not depend on the names they use.
    */
   static Map<String, String> resolve(Map<String, String> source) {
-    Map<String, String> resolved = new HashMap<>(source);
+    Map<String, String> resolvedSettings = new HashMap<>(source);
     ORIGINAL_NAMES.forEach((standardName, originalName) -> {
-      String value = resolved.remove(standardName);
-      if (value == null) {
+      String standardValue = resolvedSettings.remove(standardName);
+      if (standardValue == null) {
         return;
       }
-      String other = source.getOrDefault(originalName, "");
-      if (other.isBlank()) {
-        resolved.put(originalName, value);
-      } else if (!value.isBlank() && !value.equals(other)) {
+      String originalValue = source.getOrDefault(originalName, "");
+      if (originalValue.isBlank()) {
+        resolvedSettings.put(originalName, standardValue);
+      } else if (!standardValue.isBlank() && !standardValue.equals(originalValue)) {
         throw new LauncherException(
             "%s and %s are the same setting but have different values. Remove one of them."
                 .formatted(standardName, originalName));
       }
     });
-    return resolved;
+    return resolvedSettings;
   }
 }

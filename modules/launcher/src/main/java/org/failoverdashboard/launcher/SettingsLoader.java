@@ -63,7 +63,7 @@ final class SettingsLoader {
           "FAILOVER_(\\w+_)?(SERVICE_HOST=.*|SERVICE_PORT(_\\w+)?=.*|PORT=\\w+://.*"
               + "|PORT_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?=.*)");
 
-  private static final Map<String, Setting> KNOWN =
+  private static final Map<String, Setting> KNOWN_SETTINGS =
       Setting.configurable().stream().collect(Collectors.toMap(Setting::variable, each -> each));
 
   private SettingsLoader() {}
@@ -92,12 +92,12 @@ final class SettingsLoader {
       settings.putAll(SettingAliases.resolve(readConfigFile(file)));
     }
     settings.putAll(SettingAliases.resolve(variables));
-    int option = arguments.indexOf("--data") + 1;
-    if (option > 0 && option < arguments.size()) {
-      settings.put(DATA_VARIABLE, arguments.get(option));
+    int dataArgumentIndex = arguments.indexOf("--data") + 1;
+    if (dataArgumentIndex > 0 && dataArgumentIndex < arguments.size()) {
+      settings.put(DATA_VARIABLE, arguments.get(dataArgumentIndex));
     }
-    Path data = Path.of(settings.getOrDefault(DATA_VARIABLE, home.resolve("data").toString()));
-    Path adminCenterFile = LibertyServer.ownSettings(confDirectory, data.resolve("liberty"));
+    Path dataDir = Path.of(settings.getOrDefault(DATA_VARIABLE, home.resolve("data").toString()));
+    Path adminCenterFile = LibertyServer.ownSettings(confDirectory, dataDir.resolve("liberty"));
     if (!(unprivileged && isUnreadable(adminCenterFile))) {
       settings.putAll(SettingAliases.resolve(readAdminCenterSettings(adminCenterFile)));
     }
@@ -122,19 +122,19 @@ final class SettingsLoader {
           variables.getOrDefault("FAILOVER_ALERTS_NO_PROXY", ""));
       for (Setting setting : Setting.configurable()) {
         String value = variables.getOrDefault(setting.variable(), "").strip();
-        if (!value.isEmpty() && !isLenient(setting.variable())) {
+        if (!value.isEmpty() && !hasLenientPrefix(setting.variable())) {
           setting.check(value);
         }
       }
-    } catch (IllegalArgumentException invalid) {
-      throw new LauncherException(String.valueOf(invalid.getMessage()), invalid);
+    } catch (IllegalArgumentException invalidValue) {
+      throw new LauncherException(String.valueOf(invalidValue.getMessage()), invalidValue);
     }
-    String hosts = variables.getOrDefault(Setting.DB_HOST.variable(), "").strip();
-    int port = Setting.DB_PORT.read(Integer.class, variables);
-    if (!hosts.isEmpty() && ControlDatabaseHosts.parse(hosts, port).isEmpty()) {
+    String databaseHosts = variables.getOrDefault(Setting.DB_HOST.variable(), "").strip();
+    int dbPort = Setting.DB_PORT.read(Integer.class, variables);
+    if (!databaseHosts.isEmpty() && ControlDatabaseHosts.parse(databaseHosts, dbPort).isEmpty()) {
       throw new LauncherException(
           "FAILOVER_DB_HOST must be %s, but is \"%s\"."
-              .formatted(ControlDatabaseHosts.FORMAT_HINT, hosts));
+              .formatted(ControlDatabaseHosts.FORMAT_HINT, databaseHosts));
     }
   }
 
@@ -145,24 +145,24 @@ final class SettingsLoader {
   static List<String> ignoredSettingWarnings(Map<String, String> variables) {
     Stream<String> pairWarnings =
         Stream.of(
-                incompletePair(variables, CERTIFICATE_VARIABLE, CERTIFICATE_KEY_VARIABLE),
-                incompletePair(variables, CERTIFICATE_KEY_VARIABLE, CERTIFICATE_VARIABLE),
-                incompletePair(
+                incompletePairWarning(variables, CERTIFICATE_VARIABLE, CERTIFICATE_KEY_VARIABLE),
+                incompletePairWarning(variables, CERTIFICATE_KEY_VARIABLE, CERTIFICATE_VARIABLE),
+                incompletePairWarning(
                     variables, "FAILOVER_PATRONI_KEY_FILE", "FAILOVER_PATRONI_CERTIFICATE_FILE"))
             .flatMap(Optional::stream);
-    Stream<String> unknownWarnings =
+    Stream<String> unknownSettingWarnings =
         variables.entrySet().stream()
             .filter(
                 entry -> entry.getKey().startsWith(SETTING_PREFIX) && !entry.getValue().isBlank())
             .filter(entry ->
-                !isKnown(entry.getKey())
+                !isKnownSetting(entry.getKey())
                     && !KUBERNETES_SERVICE_PATTERN.matcher(entry.toString()).matches())
             .map(entry ->
-                "Unknown setting " + entry.getKey() + " is ignored." + suggestion(entry.getKey()));
-    return Stream.concat(unknownWarnings, pairWarnings).sorted().toList();
+                "Unknown setting " + entry.getKey() + " is ignored." + suggestName(entry.getKey()));
+    return Stream.concat(unknownSettingWarnings, pairWarnings).sorted().toList();
   }
 
-  private static Optional<String> incompletePair(
+  private static Optional<String> incompletePairWarning(
       Map<String, String> variables, String name, String other) {
     return variables.getOrDefault(name, "").isBlank()
             || !variables.getOrDefault(other, "").isBlank()
@@ -170,7 +170,7 @@ final class SettingsLoader {
         : Optional.of("%s is ignored because %s is not set.".formatted(name, other));
   }
 
-  private static String suggestion(String name) {
+  private static String suggestName(String name) {
     return NameSuggestions.nearest(
             name,
             Stream.concat(
@@ -189,8 +189,8 @@ final class SettingsLoader {
         continue;
       }
       int separatorIndex = line.indexOf('=');
-      String name = line.substring(0, Math.max(0, separatorIndex)).strip();
-      if (!isAccepted(name)) {
+      String settingName = line.substring(0, Math.max(0, separatorIndex)).strip();
+      if (!isAcceptedSetting(settingName)) {
         throw new LauncherException(
             "%s, line %d: %s docs/reference/configuration.md lists all settings."
                 .formatted(
@@ -198,11 +198,11 @@ final class SettingsLoader {
                     i + 1,
                     separatorIndex < 0
                         ? "expected NAME=VALUE or a comment starting with #."
-                        : "unknown setting " + name + "." + suggestion(name)));
+                        : "unknown setting " + settingName + "." + suggestName(settingName)));
       }
       String value = unquote(line.substring(separatorIndex + 1).strip());
       if (!value.isBlank()) {
-        settings.put(name, value);
+        settings.put(settingName, value);
       }
     }
     return settings;
@@ -219,18 +219,18 @@ final class SettingsLoader {
       factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
       DocumentBuilder builder = factory.newDocumentBuilder();
       builder.setErrorHandler(null);
-      NodeList variables = builder.parse(file.toFile()).getElementsByTagName("variable");
-      for (int i = 0; i < variables.getLength(); i++) {
-        Element variable = (Element) variables.item(i);
-        String name = variable.getAttribute("name");
-        if (name.startsWith("failover.") && variable.hasAttribute("value")) {
-          String setting = name.replaceAll("[.-]", "_").toUpperCase(Locale.ROOT);
-          if (!isAccepted(setting)) {
+      NodeList variableElements = builder.parse(file.toFile()).getElementsByTagName("variable");
+      for (int i = 0; i < variableElements.getLength(); i++) {
+        Element variable = (Element) variableElements.item(i);
+        String variableName = variable.getAttribute("name");
+        if (variableName.startsWith("failover.") && variable.hasAttribute("value")) {
+          String settingName = variableName.replaceAll("[.-]", "_").toUpperCase(Locale.ROOT);
+          if (!isAcceptedSetting(settingName)) {
             throw new LauncherException(
                 "%s: unknown setting %s.%s docs/reference/configuration.md lists all settings."
-                    .formatted(file, name, suggestion(setting)));
+                    .formatted(file, variableName, suggestName(settingName)));
           }
-          settings.put(setting, variable.getAttribute("value"));
+          settings.put(settingName, variable.getAttribute("value"));
         }
       }
       return settings;
@@ -247,15 +247,15 @@ final class SettingsLoader {
       Map<String, String> settings, boolean unprivileged) {
     Map<String, String> secrets = new HashMap<>();
     settings.forEach((name, value) -> {
-      String secret = secretNameFor(name);
-      if (secret != null
+      String secretName = secretNameFor(name);
+      if (secretName != null
           && !value.isBlank()
           && !(unprivileged && !Files.isReadable(Path.of(value.strip())))) {
-        if (!settings.getOrDefault(secret, "").isBlank()) {
+        if (!settings.getOrDefault(secretName, "").isBlank()) {
           throw new LauncherException(
-              secret + " and " + name + " are both set. Remove one of them.");
+              secretName + " and " + name + " are both set. Remove one of them.");
         }
-        secrets.put(secret, String.join("\n", readLines(Path.of(value.strip()), name)).strip());
+        secrets.put(secretName, String.join("\n", readLines(Path.of(value.strip()), name)).strip());
       }
     });
     return secrets;
@@ -263,16 +263,16 @@ final class SettingsLoader {
 
   /** Returns the secret setting that a {@code _FILE} setting provides, or null. */
   private static @Nullable String secretNameFor(String name) {
-    if (KNOWN.containsKey(name) || !name.endsWith(FILE_SUFFIX)) {
+    if (KNOWN_SETTINGS.containsKey(name) || !name.endsWith(FILE_SUFFIX)) {
       return null;
     }
-    String secret = name.substring(0, name.length() - FILE_SUFFIX.length());
-    Setting setting = KNOWN.get(secret);
-    return setting != null && setting.type().secret() ? secret : null;
+    String secretName = name.substring(0, name.length() - FILE_SUFFIX.length());
+    Setting setting = KNOWN_SETTINGS.get(secretName);
+    return setting != null && setting.type().secret() ? secretName : null;
   }
 
-  private static boolean isKnown(String name) {
-    return KNOWN.containsKey(name)
+  private static boolean isKnownSetting(String name) {
+    return KNOWN_SETTINGS.containsKey(name)
         || SettingAliases.standardNames().contains(name)
         || HookSettings.isSetting(name)
         || name.startsWith(TELEMETRY_PREFIX)
@@ -280,11 +280,11 @@ final class SettingsLoader {
   }
 
   /** Whether a settings file may contain this name. */
-  private static boolean isAccepted(String name) {
-    return isKnown(name) || isLenient(name);
+  private static boolean isAcceptedSetting(String name) {
+    return isKnownSetting(name) || hasLenientPrefix(name);
   }
 
-  private static boolean isLenient(String name) {
+  private static boolean hasLenientPrefix(String name) {
     return LENIENT_PREFIXES.stream().anyMatch(name::startsWith);
   }
 

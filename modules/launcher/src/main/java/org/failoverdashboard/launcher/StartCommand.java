@@ -57,10 +57,10 @@ public final class StartCommand implements LauncherCommand {
   @Override
   public void run(CommandContext commandContext) {
     commandContext.validateSettings();
-    Path data = dataOption.resolve(commandContext);
-    DashboardServerSettings settings = settings(data, commandContext);
+    Path dataDir = dataOption.resolve(commandContext);
+    DashboardServerSettings settings = settings(dataDir, commandContext);
     StateDirectory.lock(
-        data, "Failover Dashboard", () -> DashboardServer.checkPrerequisites(settings));
+        dataDir, "Failover Dashboard", () -> DashboardServer.checkPrerequisites(settings));
     commandContext.warnAboutListenAddresses();
     ControlDatabaseUpgrade.run(settings, commandContext, BinaryCache.of(ProcessUser.detect()));
     DashboardServer dashboardServer = DashboardServer.start(settings, commandContext.time());
@@ -101,8 +101,8 @@ public final class StartCommand implements LauncherCommand {
                 logsToJournal
                     ? "as set in FAILOVER_METRICS_PASSWORD"
                     : dashboardServer.metricsPassword(),
-                resolveRealPath(data),
-                dataOption.directory != null ? " --data " + resolveRealPath(data) : ""));
+                resolveRealPath(dataDir),
+                dataOption.directory != null ? " --data " + resolveRealPath(dataDir) : ""));
     EmbeddedServerException exitFailure = dashboardServer.liberty().awaitEnd();
     if (!ShutdownHook.isShuttingDown()) {
       throw exitFailure;
@@ -111,11 +111,11 @@ public final class StartCommand implements LauncherCommand {
   }
 
   /** Resolves symbolic links, so that the user backs up the data and not a link. */
-  private static Path resolveRealPath(Path data) {
+  private static Path resolveRealPath(Path dataDir) {
     try {
-      return data.toRealPath();
+      return dataDir.toRealPath();
     } catch (IOException e) {
-      return data;
+      return dataDir;
     }
   }
 
@@ -139,7 +139,7 @@ public final class StartCommand implements LauncherCommand {
                 environment.getOrDefault(KEY_VARIABLE, secrets.secretKey()),
                 environment.getOrDefault(KEY_VARIABLE + "_PREVIOUS", secrets.previousKey())));
       }
-    } catch (FlywayException | SQLException unavailable) {
+    } catch (FlywayException | SQLException connectFailure) {
       // The dashboard waits for the control database and checks it then.
     }
   }
@@ -190,10 +190,10 @@ public final class StartCommand implements LauncherCommand {
   }
 
   /** Returns the server settings for a data directory. */
-  public static DashboardServerSettings settings(Path data, CommandContext commandContext) {
+  public static DashboardServerSettings settings(Path dataDir, CommandContext commandContext) {
     return new DashboardServerSettings(
         commandContext.repository(),
-        data,
+        dataDir,
         commandContext.httpPort(),
         commandContext.httpsPort(),
         commandContext.serverVariables(),

@@ -39,7 +39,7 @@ public final class StateDirectory {
     lock(directory, directory.resolveSibling(directory.getFileName() + ".lock"), processName);
     try {
       BinaryCache.deleteTree(directory);
-      create(directory);
+      createDirectory(directory);
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot empty " + directory, e);
     }
@@ -53,12 +53,12 @@ public final class StateDirectory {
    *     that a running instance is not reported as a port conflict
    */
   static void lock(Path directory, String processName, Runnable preconditionCheck) {
-    boolean missing = !Files.exists(directory);
-    if (missing) {
+    boolean directoryMissing = !Files.exists(directory);
+    if (directoryMissing) {
       preconditionCheck.run();
     }
     lock(directory, processName);
-    if (!missing) {
+    if (!directoryMissing) {
       preconditionCheck.run();
     }
   }
@@ -75,7 +75,7 @@ public final class StateDirectory {
 
   private static void lock(Path directory, Path lock, String processName) {
     try {
-      create(directory);
+      createDirectory(directory);
       FileLock fileLock = new RandomAccessFile(lock.toFile(), "rw").getChannel().tryLock();
       if (fileLock == null) {
         throw new LauncherException(
@@ -101,7 +101,7 @@ public final class StateDirectory {
     return Files.exists(lock) && !Files.isWritable(lock);
   }
 
-  private static void create(Path directory) throws IOException {
+  private static void createDirectory(Path directory) throws IOException {
     Files.createDirectories(directory);
     boolean differentUser = ProcessUser.detect().isDifferentUser();
     Files.setPosixFilePermissions(

@@ -38,9 +38,9 @@ final class VerifyHistoryCommand implements LauncherCommand {
   @Override
   public void run(CommandContext commandContext) {
     HashChainCheckpoint expected = checkpoint == null ? null : parseCheckpoint(checkpoint);
-    Path data = dataOption.resolve(commandContext);
-    try (ControlDatabaseHandle control = commandContext.openControlDatabase(data)) {
-      verify(control.dataSource(), expected, commandContext);
+    Path dataDirectory = dataOption.resolve(commandContext);
+    try (ControlDatabaseHandle control = commandContext.openControlDatabase(dataDirectory)) {
+      verifyHistory(control.dataSource(), expected, commandContext);
     } catch (SQLException e) {
       throw new LauncherException(
           "The history cannot be read from the control database: " + e.getMessage(), e);
@@ -56,7 +56,7 @@ final class VerifyHistoryCommand implements LauncherCommand {
                     + text));
   }
 
-  private static void verify(
+  private static void verifyHistory(
       DataSource database, @Nullable HashChainCheckpoint expected, CommandContext commandContext)
       throws SQLException {
     CliConsole console = commandContext.console();
@@ -69,9 +69,9 @@ final class VerifyHistoryCommand implements LauncherCommand {
           "%,d earlier events were deleted by retention, as recorded in the stream \"retention\""
               .formatted(now.retired()));
     }
-    InvalidEvent first = now.first();
-    if (first != null) {
-      throw new LauncherException(describeBrokenChain(now, first));
+    InvalidEvent firstInvalid = now.first();
+    if (firstInvalid != null) {
+      throw new LauncherException(describeBrokenChain(now, firstInvalid));
     }
     if (expected != null) {
       compareCheckpoint(expected, StandaloneHistory.verify(database, expected.position()));
@@ -105,7 +105,7 @@ final class VerifyHistoryCommand implements LauncherCommand {
             Objects.requireNonNullElse(first.told(), "absent"));
   }
 
-  private static String describeBrokenChain(HashChainReport report, InvalidEvent first) {
+  private static String describeBrokenChain(HashChainReport report, InvalidEvent firstInvalid) {
     return """
     The history was changed. The first broken event:
       position %d, stream %s, version %d
@@ -113,10 +113,10 @@ final class VerifyHistoryCommand implements LauncherCommand {
     Streams with a broken event: %d of %d. Each is intact before its broken event; nothing after it is verified.\
     """
         .formatted(
-            first.position(),
-            first.stream(),
-            first.version(),
-            first.reason(),
+            firstInvalid.position(),
+            firstInvalid.stream(),
+            firstInvalid.version(),
+            firstInvalid.reason(),
             report.brokenStreams(),
             report.streams());
   }
@@ -130,8 +130,8 @@ final class VerifyHistoryCommand implements LauncherCommand {
           """
               .formatted(report.unknownEnds(), expected.position()));
     }
-    HashChainCheckpoint actual = report.ends();
-    if (!expected.equals(actual)) {
+    HashChainCheckpoint actualCheckpoint = report.ends();
+    if (!expected.equals(actualCheckpoint)) {
       throw new LauncherException(
           """
           The history was changed: every chain is intact, but the checkpoint at position %d
@@ -140,7 +140,7 @@ final class VerifyHistoryCommand implements LauncherCommand {
             known %s
             found %s\
           """
-              .formatted(expected.position(), expected, actual));
+              .formatted(expected.position(), expected, actualCheckpoint));
     }
   }
 

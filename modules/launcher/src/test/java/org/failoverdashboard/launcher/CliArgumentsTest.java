@@ -52,7 +52,7 @@ final class CliArgumentsTest {
   }
 
   @Test
-  void parsesNameValueSettings() {
+  void parsesSettingsGivenAsNameValuePairs() {
     Set<String> knownOptions = Set.of("set");
 
     assertThat(CliArguments.parse(List.of(), knownOptions).settings("set")).isEmpty();

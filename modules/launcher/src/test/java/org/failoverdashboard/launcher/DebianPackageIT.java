@@ -102,7 +102,7 @@ final class DebianPackageIT {
   }
 
   @Test
-  void runsAsDedicatedUserAndKeepsDataAfterRemoval() throws Exception {
+  void serviceRunsAsDedicatedUserAndPackageRemovalKeepsData() throws Exception {
     bootstrapDebian();
     int port = PortAllocator.shared().next();
     int tlsPort = PortAllocator.shared().next();

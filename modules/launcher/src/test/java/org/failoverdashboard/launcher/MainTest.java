@@ -53,7 +53,7 @@ class MainTest {
 
   @ParameterizedTest
   @MethodSource("commands")
-  void everyCommandHasItsOwnHelpAndIsInTheReference(String command) {
+  void everyCommandHasHelpAndIsInCliReference(String command) {
     assertThat(run(command + " --help", 0))
         .startsWith("Usage: failover " + command + " ")
         .isEqualTo(run("help " + command, 0));
@@ -68,7 +68,7 @@ class MainTest {
   }
 
   @Test
-  void completesCommandsAndOptions(@TempDir Path directory) throws Exception {
+  void shellCompletionSuggestsCommandsAndOptions(@TempDir Path directory) throws Exception {
     Path script = Files.writeString(directory.resolve("completion"), run("completion", 0));
     String completionTemplate =
         ". '%s'; COMP_WORDS=(failover %s); COMP_LINE=${COMP_WORDS[*]}; COMP_CWORD=%d; _complete_failover; echo $COMPREPLY";

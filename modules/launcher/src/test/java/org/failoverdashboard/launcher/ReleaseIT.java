@@ -264,7 +264,7 @@ final class ReleaseIT {
 
   /** Nothing answers any more: a service has to be seen dead, so that it is started again. */
   @Test
-  void exitsWhenServerDies() throws Exception {
+  void launcherExitsWhenApplicationServerDies() throws Exception {
     Process process = processBuilder("start").start();
     awaitLine(process, READY_MESSAGE);
 

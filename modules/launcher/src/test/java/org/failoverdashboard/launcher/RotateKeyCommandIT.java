@@ -186,7 +186,7 @@ class RotateKeyCommandIT {
 
   /** Whoever adds a column of encrypted bytes has to add it to SecretKeyRotation, and here. */
   @Test
-  void coversEveryEncryptedColumn() throws SQLException {
+  void rotationCoversEveryEncryptedColumn() throws SQLException {
     List<String> columns = new ArrayList<>();
     try (Connection connection = controlDatabase.getConnection();
         Statement statement = connection.createStatement();
@@ -279,7 +279,7 @@ class RotateKeyCommandIT {
   }
 
   @Test
-  void rejectsWrongKeyAtStartUnlessAPasswordIsUsable() throws SQLException {
+  void startRejectsKeyThatDecryptsNoPassword() throws SQLException {
     StartCommand.rejectWrongKey(controlDatabase, SecretTools.cipher(NEW_KEY, OLD_KEY));
     SecretCipher wrongCipher = SecretTools.cipher(NEW_KEY, null);
     assertThatThrownBy(() -> StartCommand.rejectWrongKey(controlDatabase, wrongCipher))
@@ -310,7 +310,7 @@ class RotateKeyCommandIT {
 
   /** A failover writes its steps: it is not kept waiting behind somebody else's lock. */
   @Test
-  void lockTimeoutChangesNothing() throws SQLException {
+  void lockTimeoutLeavesSecretsUnchanged() throws SQLException {
     try (Connection blockingConnection = controlDatabase.getConnection();
         Statement lockStatement = blockingConnection.createStatement()) {
       blockingConnection.setAutoCommit(false);
@@ -331,7 +331,7 @@ class RotateKeyCommandIT {
   }
 
   @Test
-  void wrongPreviousKeyChangesNothing() throws SQLException {
+  void wrongPreviousKeyLeavesSecretsUnchanged() throws SQLException {
     assertThatThrownBy(
             () -> runCommand(keyVariables(NEW_KEY, encodeKey("another one has thirty-two bytes"))))
         .isInstanceOf(LauncherException.class)

@@ -26,7 +26,7 @@ final class SettingAliasesTest {
   }
 
   @Test
-  void rejectsDifferentValuesForBothNames() {
+  void rejectsConflictingValuesForAliasAndOriginalName() {
     assertThatThrownBy(() ->
             SettingAliases.resolve(Map.of("FAILOVER_INSTANCE", "a", "FAILOVER_OBSERVER", "b")))
         .hasMessageContainingAll("FAILOVER_INSTANCE", "FAILOVER_OBSERVER", "different values");

@@ -137,7 +137,7 @@ final class SettingsLoaderTest {
   }
 
   @Test
-  void requiresFileInExplicitConfigDirectory() {
+  void explicitConfigDirectoryMustContainSettingsFile() {
     assertThatThrownBy(
             () -> SettingsLoader.load(home, Map.of("FAILOVER_CONF", "/nowhere"), List.of(), false))
         .hasMessageContaining("/nowhere/failover.conf cannot be read")
@@ -183,7 +183,7 @@ final class SettingsLoaderTest {
   }
 
   @Test
-  void omitsInvalidKeyFromError() {
+  void errorOmitsValueOfInvalidSecretKey() {
     assertThatThrownBy(() -> SettingsLoader.validate(Map.of("FAILOVER_SECRET_KEY", "c2hvcnQ=")))
         .hasMessageNotContainingAny("c2hvcnQ");
   }
@@ -270,7 +270,7 @@ final class SettingsLoaderTest {
   }
 
   @Test
-  void environmentOverridesTheFileUnderEitherName() throws IOException {
+  void environmentOverridesFileUnderAliasOrOriginalName() throws IOException {
     assertThat(loadSettings("FAILOVER_INSTANCE=file", Map.of()))
         .containsEntry("FAILOVER_OBSERVER", "file");
     assertThat(loadSettings("FAILOVER_INSTANCE=file", Map.of("FAILOVER_OBSERVER", "environment")))

@@ -18,7 +18,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 class StartCommandTest {
   /** Else the program would start with its data elsewhere. A wrong port keeps it from starting. */
   @Test
-  void rejectsPositionalDirectory() {
+  void rejectsDirectoryGivenAsPositionalArgument() {
     CommandContext commandContext = TestEnvironment.contextWith(Map.of("FAILOVER_DB_PORT", "x"));
 
     assertThatThrownBy(
@@ -42,7 +42,7 @@ class StartCommandTest {
 
   /** Whoever upgrades moves the data there, and has the earlier release still running at times. */
   @Test
-  void portConflictCreatesAndUpgradesNothing(@TempDir Path home) throws IOException {
+  void portConflictFailsBeforeCreatingOrUpgradingDatabase(@TempDir Path home) throws IOException {
     Path data = home.resolve("data");
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       assertThatThrownBy(() -> start(data, other.getLocalPort())).hasMessageContaining("is in use");

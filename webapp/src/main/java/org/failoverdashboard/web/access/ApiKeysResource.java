@@ -64,11 +64,11 @@ public class ApiKeysResource {
               + " 366.")
   @APIResponse(responseCode = "201", description = "The key and its secret")
   public Response create(@Nullable ApiKeyForm form) {
-    ApiKeyForm body = RequestBodies.require(form, "name and grants");
-    NewApiKey createdKey = keys.create(body, caller.actor());
+    ApiKeyForm keyForm = RequestBodies.require(form, "name and grants");
+    NewApiKey createdKey = keys.create(keyForm, caller.actor());
     return Response.created(
             uri.getAbsolutePathBuilder().path(createdKey.key().id().toString()).build())
-        .header(PermissionHolders.WARNING_HEADER, holders.warningHeader(body.grants()))
+        .header(PermissionHolders.WARNING_HEADER, holders.warningHeader(keyForm.grants()))
         .entity(createdKey)
         .build();
   }
@@ -84,7 +84,7 @@ public class ApiKeysResource {
   public NewApiKey rotate(@PathParam("id") String id, @Nullable RotationForm form) {
     Integer minutes = form == null ? null : form.overlapMinutes();
     return keys.rotate(
-        parseId(id), Duration.ofMinutes(minutes == null ? 0 : minutes), caller.actor());
+        parseKeyId(id), Duration.ofMinutes(minutes == null ? 0 : minutes), caller.actor());
   }
 
   @DELETE
@@ -92,10 +92,10 @@ public class ApiKeysResource {
   @Operation(summary = "Revoke an API key")
   @APIResponse(responseCode = "204", description = "Revoked")
   public void revoke(@PathParam("id") String id) {
-    keys.revoke(parseId(id), caller.actor());
+    keys.revoke(parseKeyId(id), caller.actor());
   }
 
-  private static UUID parseId(String id) {
+  private static UUID parseKeyId(String id) {
     return PathIds.uuid("id", "a key's", id);
   }
 }

@@ -66,9 +66,9 @@ public class Authorizer {
 
   /** Records a denied request. */
   public void recordDenial(Actor actor, String action, @Nullable String cluster, String reason) {
-    Map<String, Object> payload =
+    Map<String, Object> eventPayload =
         cluster == null ? Map.of("asked", action) : Map.of("asked", action, "cluster", cluster);
-    events.record("access.denied", actor, reason, payload);
+    events.record("access.denied", actor, reason, eventPayload);
   }
 
   /** The result of an authorization check. */

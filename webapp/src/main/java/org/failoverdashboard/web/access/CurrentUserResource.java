@@ -81,10 +81,10 @@ public class CurrentUserResource {
               + " old password counts as a failed sign-in.")
   @APIResponse(responseCode = "204", description = "Changed")
   public void password(@Nullable PasswordForm form) {
-    PasswordForm body = RequestBodies.require(form, "old_password and password");
+    PasswordForm passwordForm = RequestBodies.require(form, "old_password and password");
     password.change(
-        Objects.requireNonNullElse(body.oldPassword(), ""),
-        Objects.requireNonNullElse(body.password(), ""));
+        Objects.requireNonNullElse(passwordForm.oldPassword(), ""),
+        Objects.requireNonNullElse(passwordForm.password(), ""));
   }
 
   @POST

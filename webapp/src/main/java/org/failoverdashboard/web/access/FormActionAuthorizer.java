@@ -26,17 +26,17 @@ public class FormActionAuthorizer implements ActionListener {
   /** The only action allowed before sign-in. */
   private static final String SIGN_IN_ACTION = "signInPage.enter";
 
-  private final ActionListener wrapped;
+  private final ActionListener wrappedListener;
 
-  public FormActionAuthorizer(ActionListener wrapped) {
-    this.wrapped = wrapped;
+  public FormActionAuthorizer(ActionListener wrappedListener) {
+    this.wrappedListener = wrappedListener;
   }
 
   @Override
   public void processAction(ActionEvent event) {
-    String action = actionName(event);
-    if (action.equals(SIGN_IN_ACTION) || isAllowed(action)) {
-      wrapped.processAction(event);
+    String actionName = actionName(event);
+    if (actionName.equals(SIGN_IN_ACTION) || isAllowed(actionName)) {
+      wrappedListener.processAction(event);
       return;
     }
     FacesContext faces = FacesContext.getCurrentInstance();
@@ -50,7 +50,7 @@ public class FormActionAuthorizer implements ActionListener {
                   CDI.current()
                       .select(PermissionHolders.class)
                       .get()
-                      .advice(PermissionTable.action(action), pageSubject())),
+                      .advice(PermissionTable.action(actionName), pageSubject())),
               (HttpServletRequest) context.getRequest(),
               (HttpServletResponse) context.getResponse());
     } catch (IOException failure) {

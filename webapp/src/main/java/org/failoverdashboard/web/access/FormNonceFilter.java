@@ -28,7 +28,7 @@ public class FormNonceFilter extends HttpFilter {
   private static final String NONCE_PARAMETER = "primefaces.nonce";
   private static final String VIEW_STATE_PARAMETER = "jakarta.faces.ViewState";
 
-  private static final Problem INVALID_FORM =
+  private static final Problem INVALID_FORM_PROBLEM =
       Problem.of(
           "not-our-form",
           HttpServletResponse.SC_BAD_REQUEST,
@@ -48,7 +48,7 @@ public class FormNonceFilter extends HttpFilter {
       return;
     }
     if (!isNonce(request.getParameter(NONCE_PARAMETER))) {
-      problems.writeNegotiated(INVALID_FORM, request, response);
+      problems.writeNegotiated(INVALID_FORM_PROBLEM, request, response);
       return;
     }
     try {
@@ -57,7 +57,7 @@ public class FormNonceFilter extends HttpFilter {
       if (response.isCommitted() || !isViewExpired(failure)) {
         throw failure;
       }
-      problems.writeNegotiated(INVALID_FORM, request, response);
+      problems.writeNegotiated(INVALID_FORM_PROBLEM, request, response);
     }
   }
 
@@ -75,8 +75,8 @@ public class FormNonceFilter extends HttpFilter {
   /** As PrimeFaces makes them: a UUID in Base64. */
   private static boolean isNonce(@Nullable String text) {
     try {
-      byte[] decoded = Base64.getDecoder().decode(text == null ? "" : text);
-      UUID.fromString(new String(decoded, StandardCharsets.UTF_8));
+      byte[] nonceBytes = Base64.getDecoder().decode(text == null ? "" : text);
+      UUID.fromString(new String(nonceBytes, StandardCharsets.UTF_8));
       return true;
     } catch (IllegalArgumentException malformed) {
       return false;

@@ -33,27 +33,27 @@ public class PageAuthorizationFilter extends HttpFilter {
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws IOException, ServletException {
     Optional<Identity> identity = RequestIdentity.in(request);
-    String path = path(request);
+    String path = requestPath(request);
     if (identity.isEmpty() || path.startsWith(REST_PREFIX)) {
       chain.doFilter(request, response);
       return;
     }
-    Optional<AccessRule> operation =
+    Optional<AccessRule> accessRule =
         path.startsWith(WEBSOCKET_PREFIX)
             ? PermissionTable.webSocket(path)
             : PermissionTable.page(path);
-    String cluster = operation.flatMap(row -> PermissionTable.clusterName(row, path)).orElse(null);
-    switch (authorizer.check(identity.get(), operation, "open " + path, cluster)) {
+    String cluster = accessRule.flatMap(row -> PermissionTable.clusterName(row, path)).orElse(null);
+    switch (authorizer.check(identity.get(), accessRule, "open " + path, cluster)) {
       case ALLOWED -> chain.doFilter(request, response);
       case UNKNOWN -> response.sendError(HttpServletResponse.SC_NOT_FOUND);
       case CHANGE_PASSWORD_FIRST -> requirePasswordChange(request, response);
       case HIDDEN -> sendClusterNotFound(request, response, String.valueOf(cluster));
-      case DENIED -> deny(request, response, holders.advice(operation, cluster));
+      case DENIED -> denyAccess(request, response, holders.advice(accessRule, cluster));
     }
   }
 
   /** Returns the path as the target servlet sees it. */
-  private static String path(HttpServletRequest request) {
+  private static String requestPath(HttpServletRequest request) {
     String pathInfo = request.getPathInfo() == null ? "" : request.getPathInfo();
     String path = request.getServletPath() + pathInfo;
     boolean hasTrailingSlash = path.length() > 1 && path.endsWith("/");
@@ -79,7 +79,7 @@ public class PageAuthorizationFilter extends HttpFilter {
     }
   }
 
-  private void deny(HttpServletRequest request, HttpServletResponse response, String advice)
+  private void denyAccess(HttpServletRequest request, HttpServletResponse response, String advice)
       throws IOException, ServletException {
     if (PageType.of(request) == PageType.FACES && request.getMethod().equals("GET")) {
       AccessDeniedResponses.sendAccessDeniedPage(request, response, advice);

@@ -25,10 +25,10 @@ public class PasswordChangeService {
    * @throws TooManyAttemptsException after too many wrong passwords
    */
   public void change(String oldPassword, String newPassword) {
-    String name = caller.username();
-    switch (authenticationService.byPassword(name, oldPassword, request.getRemoteAddr())) {
+    String username = caller.username();
+    switch (authenticationService.byPassword(username, oldPassword, request.getRemoteAddr())) {
       case AuthenticationResult.Authenticated _ ->
-          userService.changeOwnPassword(name, oldPassword, newPassword);
+          userService.changeOwnPassword(username, oldPassword, newPassword);
       case AuthenticationResult.Expired _ ->
           throw new InvalidInputException(
               "old_password", "has expired; ask an administrator for a new one");

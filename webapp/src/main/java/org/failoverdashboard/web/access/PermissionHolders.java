@@ -93,7 +93,7 @@ public class PermissionHolders implements SwitchoverPermission {
    * @param cluster null for the whole installation
    */
   public List<Holder> find(PermissionCategory permissionCategory, @Nullable String cluster) {
-    return Stream.concat(userAndKeyHolders(userService.all(), keys.all()), groups())
+    return Stream.concat(userAndKeyHolders(userService.all(), keys.all()), groupHolders())
         .filter(holder -> holder.holdsAny(permissionCategory.roles(), cluster))
         .toList();
   }
@@ -121,12 +121,12 @@ public class PermissionHolders implements SwitchoverPermission {
         .anyMatch(holder -> holder.holdsAny(PermissionTable.OPERATE_ROLES, cluster));
   }
 
-  private Stream<Holder> groups() {
-    return ROLE_MAPPING_VARIABLES.stream().flatMap(this::groupsOf);
+  private Stream<Holder> groupHolders() {
+    return ROLE_MAPPING_VARIABLES.stream().flatMap(this::groupHoldersFrom);
   }
 
-  private Stream<Holder> groupsOf(String variable) {
-    return settingValues.lookup(variable).stream().flatMap(PermissionHolders::groups);
+  private Stream<Holder> groupHoldersFrom(String variable) {
+    return settingValues.lookup(variable).stream().flatMap(PermissionHolders::groupHolders);
   }
 
   void logUnknownClusters(
@@ -138,7 +138,7 @@ public class PermissionHolders implements SwitchoverPermission {
   public List<String> groupsWithoutClusters() {
     return ROLE_MAPPING_VARIABLES.stream()
         .flatMap(variable ->
-            groupsOf(variable)
+            groupHoldersFrom(variable)
                 .filter(group -> !unknownClusterWarning(group.grants()).isEmpty())
                 .map(group ->
                     "%s, group %s: %s"
@@ -146,7 +146,7 @@ public class PermissionHolders implements SwitchoverPermission {
         .toList();
   }
 
-  private static Stream<Holder> groups(String mappingText) {
+  private static Stream<Holder> groupHolders(String mappingText) {
     try {
       return GroupRoleMapping.parse(mappingText).byGroup().entrySet().stream()
           .map(group ->
@@ -162,7 +162,7 @@ public class PermissionHolders implements SwitchoverPermission {
 
   /** Returns a sentence that says which role to request, and from whom. */
   String advice(Optional<AccessRule> operation, @Nullable String cluster) {
-    String role =
+    String requiredRole =
         ROLES_BY_PRIVILEGE.stream()
             .filter(candidate -> operation.filter(row -> row.may().contains(candidate)).isPresent())
             .findFirst()
@@ -170,7 +170,7 @@ public class PermissionHolders implements SwitchoverPermission {
                 "for the role "
                     + new RoleGrant(candidate, scopedCluster(operation, cluster)).format())
             .orElse("");
-    return "Ask %s %s".formatted(administratorNames(), role).strip() + ".";
+    return "Ask %s %s".formatted(administratorNames(), requiredRole).strip() + ".";
   }
 
   /**
@@ -195,7 +195,7 @@ public class PermissionHolders implements SwitchoverPermission {
    * @param variable the setting that holds the mapping
    */
   public String groupsWithRoles(String variable) {
-    return groupsOf(variable)
+    return groupHoldersFrom(variable)
         .map(group -> group.name() + " (" + String.join(", ", group.grants()) + ")")
         .collect(Collectors.joining(", "));
   }
@@ -210,8 +210,8 @@ public class PermissionHolders implements SwitchoverPermission {
   /** Returns a warning about grants on unknown clusters, or an empty string. */
   public String unknownClusterWarning(@Nullable List<@Nullable String> grants) {
     List<String> warnings = new ArrayList<>();
-    for (String text : grants == null ? List.<String>of() : grants) {
-      Optional.ofNullable(text)
+    for (String grantText : grants == null ? List.<String>of() : grants) {
+      Optional.ofNullable(grantText)
           .flatMap(RoleGrant::parse)
           .map(RoleGrant::cluster)
           .filter(name -> inventory.cluster(name).isEmpty())

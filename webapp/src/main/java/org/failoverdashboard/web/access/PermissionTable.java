@@ -30,7 +30,7 @@ public final class PermissionTable {
   static final Set<Role> AUDIT_ROLES = Set.of(ADMIN, AUDITOR);
 
   private static final Pattern PATH_PARAMETER_PATTERN = Pattern.compile("\\{[^}]*}");
-  private static final String CLUSTER = "/clusters/{}";
+  private static final String CLUSTER_TEMPLATE = "/clusters/{}";
   private static final String WILDCARD_SUFFIX = "/**";
 
   /**
@@ -366,8 +366,8 @@ public final class PermissionTable {
   }
 
   private void addSelfServiceRules(EntryPointType entryPointType, String... names) {
-    for (String name : names) {
-      rows.add(new AccessRule(entryPointType, name, Set.of(), RoleScope.INSTALLATION, true));
+    for (String entryPoint : names) {
+      rows.add(new AccessRule(entryPointType, entryPoint, Set.of(), RoleScope.INSTALLATION, true));
     }
   }
 
@@ -375,7 +375,7 @@ public final class PermissionTable {
   private static RoleScope roleScope(EntryPointType entryPointType, String name) {
     boolean clusterScoped =
         switch (entryPointType) {
-          case REST, PAGE -> name.contains(CLUSTER) && !SERVER_ENDPOINTS.contains(name);
+          case REST, PAGE -> name.contains(CLUSTER_TEMPLATE) && !SERVER_ENDPOINTS.contains(name);
           case ACTION -> CLUSTER_PAGE_ACTIONS.contains(name);
           case WEBSOCKET -> false;
         };
@@ -423,14 +423,14 @@ public final class PermissionTable {
       return Optional.empty();
     }
     String[] segments = path.split("/", -1);
-    int clusterIndex = page.name().startsWith(CLUSTER) ? 2 : 3;
+    int clusterIndex = page.name().startsWith(CLUSTER_TEMPLATE) ? 2 : 3;
     return Optional.of(segments[clusterIndex]);
   }
 
   private static boolean matches(String template, String path) {
     if (template.endsWith(WILDCARD_SUFFIX)) {
-      String root = template.substring(0, template.length() - 2);
-      return path.startsWith(root);
+      String pathPrefix = template.substring(0, template.length() - 2);
+      return path.startsWith(pathPrefix);
     }
     String[] templateSegments = template.split("/", -1);
     String[] segments = path.split("/", -1);
@@ -438,11 +438,11 @@ public final class PermissionTable {
       return false;
     }
     for (int i = 0; i < templateSegments.length; i++) {
-      boolean matches =
+      boolean segmentMatches =
           templateSegments[i].equals("{}")
               ? !segments[i].isEmpty()
               : templateSegments[i].equals(segments[i]);
-      if (!matches) {
+      if (!segmentMatches) {
         return false;
       }
     }

@@ -28,9 +28,9 @@ public class PrincipalChain {
 
   static Set<String> principalsBehind(String key, List<ApiKey> keys) {
     Set<String> principals = new HashSet<>(Set.of(key));
-    boolean changed = true;
-    while (changed) {
-      changed =
+    boolean principalAdded = true;
+    while (principalAdded) {
+      principalAdded =
           principals.addAll(
               keys.stream()
                   .filter(apiKey -> principals.contains(apiKey.name()))

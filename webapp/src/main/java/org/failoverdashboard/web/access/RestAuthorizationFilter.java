@@ -79,8 +79,8 @@ public class RestAuthorizationFilter implements ContainerRequestFilter {
     if (!template.startsWith(CLUSTER_PATH_PREFIX)) {
       return null;
     }
-    String name = template.substring(CLUSTER_PATH_PREFIX.length(), template.indexOf('}'));
-    return context.getUriInfo().getPathParameters().getFirst(name);
+    String parameterName = template.substring(CLUSTER_PATH_PREFIX.length(), template.indexOf('}'));
+    return context.getUriInfo().getPathParameters().getFirst(parameterName);
   }
 
   /** Returns the path template of a resource method, such as {@code /regions/{code}}. */

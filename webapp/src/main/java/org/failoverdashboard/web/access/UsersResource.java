@@ -60,9 +60,9 @@ public class UsersResource {
       responseCode = "201",
       description = "Created; the Location header has the user's URL")
   public Response create(@Nullable UserForm form) {
-    UserForm body = RequestBodies.require(form, "name, password and grants");
-    userService.create(body, caller.actor());
-    User createdUser = person(String.valueOf(body.name()));
+    UserForm userForm = RequestBodies.require(form, "name, password and grants");
+    userService.create(userForm, caller.actor());
+    User createdUser = person(String.valueOf(userForm.name()));
     return Response.created(uri.getAbsolutePathBuilder().path(createdUser.name()).build())
         .header(PermissionHolders.WARNING_HEADER, holders.warningHeader(createdUser.grants()))
         .entity(createdUser)

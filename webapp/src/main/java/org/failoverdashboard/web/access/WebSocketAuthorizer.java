@@ -39,7 +39,7 @@ public class WebSocketAuthorizer {
 
   private record Open(Session session, Identity who, VisibleClusters visible) {}
 
-  private final Map<String, Open> open = new ConcurrentHashMap<>();
+  private final Map<String, Open> openSessions = new ConcurrentHashMap<>();
   private IdentityResolver identityResolver;
   private ConcurrencyLimiter concurrencyLimiter;
 
@@ -67,32 +67,32 @@ public class WebSocketAuthorizer {
     Optional<Identity> identity = RequestIdentity.fromPrincipal(session.getUserPrincipal());
     Optional<VisibleClusters> visible = identity.flatMap(this::visibleClusters);
     if (visible.isEmpty()) {
-      close(session, ACCESS_ENDED);
+      closeSession(session, ACCESS_ENDED);
       return visible;
     }
     if (!concurrencyLimiter.tryAcquire(identity.get().principal())) {
-      close(session, TOO_MANY_CONNECTIONS);
+      closeSession(session, TOO_MANY_CONNECTIONS);
       return Optional.empty();
     }
-    open.put(session.getId(), new Open(session, identity.get(), visible.get()));
+    openSessions.put(session.getId(), new Open(session, identity.get(), visible.get()));
     return visible;
   }
 
   public void remove(Session session) {
-    Open removed = open.remove(session.getId());
-    if (removed != null) {
-      concurrencyLimiter.release(removed.who().principal());
+    Open removedSession = openSessions.remove(session.getId());
+    if (removedSession != null) {
+      concurrencyLimiter.release(removedSession.who().principal());
     }
   }
 
   /** Closes a connection whose client sent a message. */
   public void rejectMessage(Session session) {
-    close(session, UNEXPECTED_MESSAGE);
+    closeSession(session, UNEXPECTED_MESSAGE);
   }
 
   /** Returns the ids of user sessions with an open connection. */
   Set<UUID> userSessionIds() {
-    return open.values().stream()
+    return openSessions.values().stream()
         .flatMap(connection -> Optional.ofNullable(connection.who().session()).stream())
         .collect(Collectors.toUnmodifiableSet());
   }
@@ -102,9 +102,9 @@ public class WebSocketAuthorizer {
    * changed. Call it every second.
    */
   public void revalidate() {
-    for (Open connection : open.values()) {
+    for (Open connection : openSessions.values()) {
       if (!visibleClusters(connection.who()).equals(Optional.of(connection.visible()))) {
-        close(connection.session(), ACCESS_ENDED);
+        closeSession(connection.session(), ACCESS_ENDED);
       }
     }
   }
@@ -116,7 +116,7 @@ public class WebSocketAuthorizer {
         .map(now -> now.clustersWithAnyRole(PermissionTable.VIEW_ROLES));
   }
 
-  private void close(Session session, CloseReason reason) {
+  private void closeSession(Session session, CloseReason reason) {
     remove(session);
     try {
       session.close(reason);

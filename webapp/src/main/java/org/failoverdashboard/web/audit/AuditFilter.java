@@ -23,8 +23,8 @@ public record AuditFilter(
     @Nullable String from,
     @Nullable String to,
     @Nullable String text) {
-  private static final int MAX_LENGTH = 200;
-  private static final int MAX_WORDS = 10;
+  private static final int MAX_TEXT_LENGTH = 200;
+  private static final int MAX_SEARCH_TERMS = 10;
 
   /**
    * What history is asked for, once the filter is checked.
@@ -36,26 +36,26 @@ public record AuditFilter(
     List<Violation> violations = new ArrayList<>();
     String actorFilter = parseText("actor", actor, violations);
     String objectFilter = parseText("object", object, violations);
-    Instant start = parseTimestamp("from", from, violations);
-    Instant end = parseTimestamp("to", to, violations);
-    if (start != null && end != null && !start.isBefore(end)) {
+    Instant startTime = parseTimestamp("from", from, violations);
+    Instant endTime = parseTimestamp("to", to, violations);
+    if (startTime != null && endTime != null && !startTime.isBefore(endTime)) {
       violations.add(new Violation("from", "must be before `to`; the range is empty"));
     }
     List<String> searchTerms = parseSearchTerms(violations);
     InvalidInputException.throwIfAny(violations);
-    AuditQuery query = new AuditQuery(actorFilter, objectFilter, start, end, searchTerms);
+    AuditQuery query = new AuditQuery(actorFilter, objectFilter, startTime, endTime, searchTerms);
     return auditableClusters.everything() ? query : query.of(auditableClusters.clusters());
   }
 
   private List<String> parseSearchTerms(List<Violation> violations) {
     String searchText = parseText("text", text, violations);
     List<String> terms = searchText == null ? List.of() : AuditQuery.words(searchText);
-    if (searchText != null && (terms.isEmpty() || terms.size() > MAX_WORDS)) {
+    if (searchText != null && (terms.isEmpty() || terms.size() > MAX_SEARCH_TERMS)) {
       violations.add(
           new Violation(
               "text",
               "must contain 1 to "
-                  + MAX_WORDS
+                  + MAX_SEARCH_TERMS
                   + " words of letters and digits, was "
                   + searchText));
     }
@@ -67,8 +67,8 @@ public record AuditFilter(
     if (value == null || value.isBlank()) {
       return null;
     }
-    if (value.length() > MAX_LENGTH) {
-      violations.add(new Violation(field, "must have at most " + MAX_LENGTH + " characters"));
+    if (value.length() > MAX_TEXT_LENGTH) {
+      violations.add(new Violation(field, "must have at most " + MAX_TEXT_LENGTH + " characters"));
     }
     if (value.chars().anyMatch(Character::isISOControl)) {
       violations.add(new Violation(field, "must have no control characters"));

@@ -50,7 +50,7 @@ public class AuditResource {
 
   @Inject private AuditLog auditLog;
   @Inject private Caller caller;
-  @Inject private ObjectMapper json;
+  @Inject private ObjectMapper jsonMapper;
 
   @GET
   @Produces(MediaType.APPLICATION_JSON)
@@ -84,15 +84,15 @@ public class AuditResource {
                 () -> new InvalidInputException("format", "must be csv or jsonl, was " + format));
     // What cannot be read at all is said before the first byte.
     auditLog.page(query, null, 1);
-    StreamingOutput file = out -> write(query, auditFormat, out);
-    return Response.ok(file, auditFormat.mediaType())
+    StreamingOutput exportOutput = out -> writeExport(query, auditFormat, out);
+    return Response.ok(exportOutput, auditFormat.mediaType())
         .header(
             "Content-Disposition",
             "attachment; filename=\"audit." + auditFormat.formatName() + "\"")
         .build();
   }
 
-  private void write(AuditQuery query, AuditFormat auditFormat, OutputStream out)
+  private void writeExport(AuditQuery query, AuditFormat auditFormat, OutputStream out)
       throws IOException {
     if (!EXPORT_PERMITS.tryAcquire()) {
       throw new WebApplicationException(Response.Status.SERVICE_UNAVAILABLE);
@@ -101,7 +101,7 @@ public class AuditResource {
       Writer writer = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
       writer.write(auditFormat.header());
       auditLog.<IOException>forEach(
-          query, event -> writer.write(auditFormat.line(EventItem.of(event), json)));
+          query, event -> writer.write(auditFormat.line(EventItem.of(event), jsonMapper)));
       writer.flush();
     } finally {
       EXPORT_PERMITS.release();

@@ -30,26 +30,26 @@ public class ControlDatabaseCheck implements HealthCheck {
 
   @Override
   public HealthCheckResponse call() {
-    Future<?> result =
+    Future<?> queryFuture =
         executor.submit(() -> {
           Sql.execute(database, "SELECT 1");
           return null;
         });
     try {
-      result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      queryFuture.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       return HealthCheckResponse.up("control_database");
     } catch (TimeoutException timeout) {
-      result.cancel(true);
-      return down("no response within " + TIMEOUT_SECONDS + " s");
+      queryFuture.cancel(true);
+      return downResponse("no response within " + TIMEOUT_SECONDS + " s");
     } catch (ExecutionException failure) {
-      return down("it cannot be reached");
+      return downResponse("it cannot be reached");
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return down("the server is shutting down");
+      return downResponse("the server is shutting down");
     }
   }
 
-  private static HealthCheckResponse down(String reason) {
+  private static HealthCheckResponse downResponse(String reason) {
     return HealthCheckResponse.named("control_database").down().withData("reason", reason).build();
   }
 }

@@ -23,16 +23,16 @@ public class InventoryCheck implements HealthCheck {
   @Inject private ControlDatabase database;
   @Inject private Inventory inventory;
 
-  private volatile boolean loaded;
+  private volatile boolean inventoryLoaded;
 
   void onDatabaseReady(@Observes @Priority(AFTER_INVENTORY_PRIORITY) ControlDatabaseReady ready) {
-    loaded = true;
+    inventoryLoaded = true;
   }
 
   @Override
   public HealthCheckResponse call() {
     return HealthCheckResponse.named("inventory")
-        .status(inventory.isLocalCopy() || loaded)
+        .status(inventory.isLocalCopy() || inventoryLoaded)
         .withData("control_database", database.status().state().name())
         .build();
   }

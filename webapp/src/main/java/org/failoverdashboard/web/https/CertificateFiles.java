@@ -34,10 +34,10 @@ record CertificateFiles(Path certificates, Path key, Path store, String password
     if (storedChain().equals(certificateAndKey.chain())) {
       return false;
     }
-    Path directory = Files.createDirectories(store.toAbsolutePath().getParent());
+    Path storeDirectory = Files.createDirectories(store.toAbsolutePath().getParent());
     Path next =
         Files.createTempFile(
-            directory,
+            storeDirectory,
             "next",
             ".p12",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));

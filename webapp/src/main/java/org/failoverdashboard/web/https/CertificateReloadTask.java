@@ -47,13 +47,13 @@ class CertificateReloadTask {
 
   private void reload(CertificateFiles files) throws IOException {
     try {
-      boolean changed = files.updateKeyStore();
-      if (changed) {
+      boolean keyStoreChanged = files.updateKeyStore();
+      if (keyStoreChanged) {
         LOG.log(Level.INFO, "HTTPS now uses the certificate in {0}", files.certificates());
       } else if (changedInLastRun) {
         files.touch();
       }
-      changedInLastRun = changed;
+      changedInLastRun = keyStoreChanged;
     } catch (IOException error) {
       throw new IOException(
           "Cannot load the HTTPS certificate, so the previous one stays in use: "

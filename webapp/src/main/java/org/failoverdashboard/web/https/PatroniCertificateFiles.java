@@ -21,52 +21,52 @@ class PatroniCertificateFiles implements PatroniClientCertificate {
       System.getLogger(PatroniCertificateFiles.class.getName());
   private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(5);
 
-  private final Optional<Path> certificate;
-  private final Optional<Path> key;
+  private final Optional<Path> certificateFile;
+  private final Optional<Path> keyFile;
   private final Time time;
   private @Nullable PrivateKeyEntry loadedEntry;
   private long lastReadNanos;
-  private boolean invalid;
+  private boolean filesInvalid;
 
   @Inject
   PatroniCertificateFiles(
       @Setting.Value(Setting.PATRONI_CERTIFICATE_FILE) Optional<String> certificate,
       @Setting.Value(Setting.PATRONI_KEY_FILE) Optional<String> key,
       Time time) {
-    this.certificate = certificate.map(Path::of);
-    this.key = key.or(() -> certificate).map(Path::of);
+    this.certificateFile = certificate.map(Path::of);
+    this.keyFile = key.or(() -> certificate).map(Path::of);
     this.time = time;
   }
 
   @Override
   public synchronized Optional<PrivateKeyEntry> current() throws IOException {
-    if (certificate.isPresent()
+    if (certificateFile.isPresent()
         && (loadedEntry == null || time.nanoTime() - lastReadNanos >= RELOAD_INTERVAL.toNanos())) {
       lastReadNanos = time.nanoTime();
-      reload(certificate.get(), key.orElseThrow());
+      reloadCertificate(certificateFile.get(), keyFile.orElseThrow());
     }
     return Optional.ofNullable(loadedEntry);
   }
 
   /** Keeps the previous pair on failure, because a renewal replaces the two files one at a time. */
-  private void reload(Path certificateFile, Path keyFile) throws IOException {
+  private void reloadCertificate(Path certificateFile, Path keyFile) throws IOException {
     try {
       PemCertificateAndKey certificateAndKey = PemCertificateAndKey.read(certificateFile, keyFile);
       loadedEntry =
           new PrivateKeyEntry(
               certificateAndKey.key(), certificateAndKey.chain().toArray(Certificate[]::new));
-      invalid = false;
+      filesInvalid = false;
     } catch (IOException error) {
-      String message =
+      String errorMessage =
           "check FAILOVER_PATRONI_CERTIFICATE_FILE and FAILOVER_PATRONI_KEY_FILE: "
               + error.getMessage();
       if (loadedEntry == null) {
-        throw new IOException(message, error);
+        throw new IOException(errorMessage, error);
       }
-      if (!invalid) {
-        LOG.log(Level.WARNING, "The previous client certificate stays in use; {0}", message);
+      if (!filesInvalid) {
+        LOG.log(Level.WARNING, "The previous client certificate stays in use; {0}", errorMessage);
       }
-      invalid = true;
+      filesInvalid = true;
     }
   }
 }

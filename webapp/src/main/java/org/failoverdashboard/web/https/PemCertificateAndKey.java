@@ -84,11 +84,11 @@ record PemCertificateAndKey(PrivateKey key, List<Certificate> chain) {
   private static List<Certificate> buildChain(
       X509Certificate leaf, List<X509Certificate> certificates) {
     List<Certificate> chain = new ArrayList<>();
-    Optional<X509Certificate> next = Optional.of(leaf);
-    while (next.isPresent()) {
-      X509Certificate last = next.get();
+    Optional<X509Certificate> nextCertificate = Optional.of(leaf);
+    while (nextCertificate.isPresent()) {
+      X509Certificate last = nextCertificate.get();
       chain.add(last);
-      next =
+      nextCertificate =
           certificates.stream()
               .filter(certificate ->
                   certificate.getSubjectX500Principal().equals(last.getIssuerX500Principal()))
@@ -191,7 +191,7 @@ record PemCertificateAndKey(PrivateKey key, List<Certificate> chain) {
       signature.initVerify(certificate.getPublicKey());
       signature.update((byte) 1);
       return signature.verify(signatureBytes);
-    } catch (GeneralSecurityException mismatch) {
+    } catch (GeneralSecurityException keyMismatch) {
       return false;
     }
   }

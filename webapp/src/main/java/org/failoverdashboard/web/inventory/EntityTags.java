@@ -42,13 +42,13 @@ final class EntityTags {
   }
 
   private static long parseVersion(String text) {
-    Matcher tag = ETAG_PATTERN.matcher(text.strip());
-    if (!tag.matches()) {
+    Matcher etagMatcher = ETAG_PATTERN.matcher(text.strip());
+    if (!etagMatcher.matches()) {
       throw new InvalidInputException(
           "If-Match",
           "must be the ETag of an earlier response, such as \"7\", or * for any version");
     }
-    return Long.parseLong(tag.group(1));
+    return Long.parseLong(etagMatcher.group(1));
   }
 
   static <T> Response ok(VersionedForm<T> versionedForm) {

@@ -98,11 +98,11 @@ public class PauseAndMaintenanceResource {
     if (until == null) {
       return null;
     }
-    Instant end = TimestampParser.read("until", until);
-    if (!end.isAfter(time.now())) {
+    Instant endTime = TimestampParser.read("until", until);
+    if (!endTime.isAfter(time.now())) {
       throw new InvalidInputException("until", "must be in the future, was " + until);
     }
-    return end;
+    return endTime;
   }
 
   @POST

@@ -55,9 +55,9 @@ public class RegionsResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(RegionForm form) {
     requestHandler.write(new InventoryEdit.CreateRegion(InventoryRequestHandler.requireBody(form)));
-    String code = String.valueOf(form.code());
+    String regionCode = String.valueOf(form.code());
     return EntityTags.created(
-        uri.getAbsolutePathBuilder().path(code).build(), requestHandler.region(code));
+        uri.getAbsolutePathBuilder().path(regionCode).build(), requestHandler.region(regionCode));
   }
 
   @GET

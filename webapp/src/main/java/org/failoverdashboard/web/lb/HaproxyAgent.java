@@ -59,8 +59,8 @@ public class HaproxyAgent {
   /** Longer than any path with two names in it. */
   private static final int MAX_REQUEST_LENGTH = 512;
 
-  private static final int TIMEOUT_MS = 1_000;
-  private static final int MAX_CONCURRENT = 1_000;
+  private static final int READ_TIMEOUT_MS = 1_000;
+  private static final int MAX_CONNECTIONS = 1_000;
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
   private static final String PATH_PREFIX = "/lb/v1";
 
@@ -85,9 +85,9 @@ public class HaproxyAgent {
   @Setting.Value(Setting.AGENT_HOST)
   private String host;
 
-  private final Semaphore permits = new Semaphore(MAX_CONCURRENT);
+  private final Semaphore connectionPermits = new Semaphore(MAX_CONNECTIONS);
   private volatile boolean stopped;
-  private volatile @Nullable ServerSocket listener;
+  private volatile @Nullable ServerSocket serverSocket;
 
   @PostConstruct
   void start() {
@@ -99,9 +99,9 @@ public class HaproxyAgent {
   /** Retries, because the address or port may become available after startup. */
   private void run() {
     boolean errorLogged = false;
-    while (!stopped && listener == null) {
+    while (!stopped && serverSocket == null) {
       try {
-        listener = open();
+        serverSocket = openServerSocket();
       } catch (IOException | IllegalArgumentException bindFailure) {
         if (!errorLogged) {
           LOG.log(
@@ -117,13 +117,13 @@ public class HaproxyAgent {
         LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
       }
     }
-    ServerSocket socket = listener;
+    ServerSocket socket = serverSocket;
     if (socket != null && !stopped) {
-      listen(socket);
+      acceptClients(socket);
     }
   }
 
-  private ServerSocket open() throws IOException {
+  private ServerSocket openServerSocket() throws IOException {
     ServerSocket socket = new ServerSocket();
     try {
       socket.setReuseAddress(true);
@@ -131,7 +131,7 @@ public class HaproxyAgent {
           new InetSocketAddress(host.equals("*") ? null : InetAddress.getByName(host), port));
       return socket;
     } catch (IOException | IllegalArgumentException bindFailure) {
-      close(socket);
+      closeSocket(socket);
       throw bindFailure;
     }
   }
@@ -139,13 +139,13 @@ public class HaproxyAgent {
   @PreDestroy
   void stop() {
     stopped = true;
-    ServerSocket socket = listener;
+    ServerSocket socket = serverSocket;
     if (socket != null) {
-      close(socket);
+      closeSocket(socket);
     }
   }
 
-  private void listen(ServerSocket socket) {
+  private void acceptClients(ServerSocket socket) {
     while (!socket.isClosed()) {
       try {
         Socket client = socket.accept();
@@ -153,8 +153,8 @@ public class HaproxyAgent {
           // A closed port makes the load balancer use another instance.
           client.close();
           socket.close();
-        } else if (permits.tryAcquire()) {
-          threads.newThread(() -> serve(client)).start();
+        } else if (connectionPermits.tryAcquire()) {
+          threads.newThread(() -> serveClient(client)).start();
         } else {
           client.close();
         }
@@ -167,9 +167,9 @@ public class HaproxyAgent {
     }
   }
 
-  private void serve(Socket client) {
+  private void serveClient(Socket client) {
     try (client) {
-      client.setSoTimeout(TIMEOUT_MS);
+      client.setSoTimeout(READ_TIMEOUT_MS);
       Optional<String> response =
           buildResponse(
               live,
@@ -181,7 +181,7 @@ public class HaproxyAgent {
     } catch (IOException failure) {
       LOG.log(Level.DEBUG, "An agent check timed out or the client disconnected", failure);
     } finally {
-      permits.release();
+      connectionPermits.release();
     }
   }
 
@@ -256,7 +256,7 @@ public class HaproxyAgent {
         .anyMatch(nodeView -> nodeView.id().equals(node) && RoutingDecision.serves(nodeView));
   }
 
-  private static void close(ServerSocket socket) {
+  private static void closeSocket(ServerSocket socket) {
     try {
       socket.close();
     } catch (IOException failure) {

@@ -19,19 +19,19 @@ record LoadBalancerCheck(ClusterView cluster, NodeView node, TrafficType questio
    * @return empty where it names nothing that is watched
    */
   static Optional<LoadBalancerCheck> parse(LiveClusterViews live, @Nullable String path) {
-    List<String> segments = path == null ? List.of() : List.of(path.split("/", -1));
-    if (segments.size() != 6
-        || !segments.get(1).equals("clusters")
-        || !segments.get(3).equals("nodes")) {
+    List<String> pathSegments = path == null ? List.of() : List.of(path.split("/", -1));
+    if (pathSegments.size() != 6
+        || !pathSegments.get(1).equals("clusters")
+        || !pathSegments.get(3).equals("nodes")) {
       return Optional.empty();
     }
-    return live.cluster(segments.get(2))
+    return live.cluster(pathSegments.get(2))
         .flatMap(cluster ->
             cluster.nodes().stream()
-                .filter(node -> node.name().equals(segments.get(4)))
+                .filter(node -> node.name().equals(pathSegments.get(4)))
                 .findFirst()
                 .flatMap(node ->
-                    TrafficType.named(segments.get(5))
+                    TrafficType.named(pathSegments.get(5))
                         .map(trafficType -> new LoadBalancerCheck(cluster, node, trafficType))));
   }
 

@@ -56,9 +56,9 @@ public class LoadBalancerServlet extends HttpServlet {
       problems.write(METHOD_NOT_ALLOWED, request, response);
       return;
     }
-    String lag = request.getParameter("max_lag");
-    Optional<MaxLag> maxLag = Optional.ofNullable(lag).flatMap(MaxLag::parse);
-    if (lag != null && maxLag.isEmpty()) {
+    String maxLagParameter = request.getParameter("max_lag");
+    Optional<MaxLag> maxLag = Optional.ofNullable(maxLagParameter).flatMap(MaxLag::parse);
+    if (maxLagParameter != null && maxLag.isEmpty()) {
       problems.write(INVALID_MAX_LAG, request, response);
       return;
     }

@@ -50,10 +50,10 @@ public class LdapAuthenticator {
   void loadSettings() {
     LdapSettingsReader.Read read = LdapSettingsReader.read(settingValues::lookup);
     read.wrong().forEach(LdapAuthenticator::logConfigurationError);
-    read.settings().ifPresent(this::prepare);
+    read.settings().ifPresent(this::configure);
   }
 
-  private void prepare(LdapSettings settings) {
+  private void configure(LdapSettings settings) {
     try {
       SSLSocketFactory socketFactory = TlsSocketFactories.of(settings.authorities());
       ready = new Ready(settings, new LdapDirectory(settings, socketFactory, time));
@@ -107,13 +107,13 @@ public class LdapAuthenticator {
       return Optional.empty();
     }
     long startNanos = time.nanoTime();
-    String name = ExternalUserRules.name(user);
-    Optional<LdapDirectory.LdapUser> found = findUser(configured, name, password);
-    if (found.isEmpty()) {
+    String username = ExternalUserRules.name(user);
+    Optional<LdapDirectory.LdapUser> ldapUser = findUser(configured, username, password);
+    if (ldapUser.isEmpty()) {
       waitUntil(startNanos + MIN_REJECTION_DURATION.toNanos());
       return Optional.empty();
     }
-    return Optional.of(registerUser(configured.settings(), name, found.get()));
+    return Optional.of(registerUser(configured.settings(), username, ldapUser.get()));
   }
 
   private static Optional<LdapDirectory.LdapUser> findUser(
@@ -149,12 +149,12 @@ public class LdapAuthenticator {
   }
 
   private void waitUntil(long nanos) {
-    long left = nanos - time.nanoTime();
-    if (left <= 0) {
+    long remainingNanos = nanos - time.nanoTime();
+    if (remainingNanos <= 0) {
       return;
     }
     try {
-      time.sleep(Duration.ofNanos(left));
+      time.sleep(Duration.ofNanos(remainingNanos));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }

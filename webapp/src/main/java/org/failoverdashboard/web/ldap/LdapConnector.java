@@ -139,17 +139,17 @@ final class LdapConnector {
    * would wait forever for its TLS handshake.
    */
   private static final class LdapSockets extends SocketFactory {
-    private final @Nullable SSLSocketFactory tls;
+    private final @Nullable SSLSocketFactory tlsFactory;
     private final String host;
     private final int limit;
 
     /**
-     * @param tls null for plain LDAP and StartTLS
+     * @param tlsFactory null for plain LDAP and StartTLS
      * @param host the host name for the TLS handshake
      * @param limit the connect and read timeout in milliseconds
      */
-    LdapSockets(@Nullable SSLSocketFactory tls, String host, int limit) {
-      this.tls = tls;
+    LdapSockets(@Nullable SSLSocketFactory tlsFactory, String host, int limit) {
+      this.tlsFactory = tlsFactory;
       this.host = host;
       this.limit = limit;
     }
@@ -160,7 +160,7 @@ final class LdapConnector {
       try {
         socket.connect(new InetSocketAddress(address, port), limit);
         socket.setSoTimeout(limit);
-        return tls == null ? socket : tls.createSocket(socket, host, port, true);
+        return tlsFactory == null ? socket : tlsFactory.createSocket(socket, host, port, true);
       } catch (IOException failure) {
         socket.close();
         throw failure;

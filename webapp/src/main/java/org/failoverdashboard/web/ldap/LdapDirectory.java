@@ -75,7 +75,7 @@ final class LdapDirectory {
   private static final Pattern PASSWORD_EXPIRED_PATTERN = Pattern.compile("\\bdata (532|773)\\b");
 
   private final LdapSettings settings;
-  private final LdapConnector servers;
+  private final LdapConnector connector;
 
   /**
    * An authenticated LDAP user.
@@ -95,7 +95,7 @@ final class LdapDirectory {
    */
   LdapDirectory(LdapSettings settings, SSLSocketFactory socketFactory, Time time) {
     this.settings = settings;
-    this.servers = new LdapConnector(settings, socketFactory, time);
+    this.connector = new LdapConnector(settings, socketFactory, time);
   }
 
   /**
@@ -105,19 +105,19 @@ final class LdapDirectory {
    */
   Optional<LdapUser> authenticate(String name, String password)
       throws LDAPException, SignInRefusedException {
-    LdapConnector.OpenLdapConnection openLdapConnection = servers.connect();
+    LdapConnector.OpenLdapConnection openLdapConnection = connector.connect();
     try (LDAPConnection connection = openLdapConnection.connection()) {
       bindForSearch(connection);
       @Nullable SearchResultEntry entry =
           password.isEmpty() ? null : findUserEntry(connection, name);
-      boolean right = bindAsUser(connection, entry, name, password);
-      if (entry == null || !right) {
+      boolean passwordValid = bindAsUser(connection, entry, name, password);
+      if (entry == null || !passwordValid) {
         return Optional.empty();
       }
       bindForSearch(connection);
       return Optional.of(toUser(entry, findGroups(connection, entry.getDN(), name)));
     } catch (LDAPException failure) {
-      servers.markFailed(openLdapConnection.server(), openLdapConnection.address());
+      connector.markFailed(openLdapConnection.server(), openLdapConnection.address());
       throw failure;
     }
   }
@@ -196,23 +196,23 @@ final class LdapDirectory {
 
   /** Earlier releases read every id as text, and used the DN if there was none. */
   private LdapUser toUser(SearchResultEntry entry, List<String> groups) {
-    @Nullable String id =
+    @Nullable String idAttribute =
         settings.ids().stream().filter(entry::hasAttribute).findFirst().orElse(null);
-    if (id == null) {
+    if (idAttribute == null) {
       return new LdapUser(entry.getDN(), entry.getDN(), groups);
     }
-    byte[] value = entry.getAttributeValueBytes(id);
-    if (id.equalsIgnoreCase(GUID_ATTRIBUTE)) {
-      return new LdapUser(formatGuid(value), entry.getDN(), groups);
+    byte[] idBytes = entry.getAttributeValueBytes(idAttribute);
+    if (idAttribute.equalsIgnoreCase(GUID_ATTRIBUTE)) {
+      return new LdapUser(formatGuid(idBytes), entry.getDN(), groups);
     }
-    String text = new String(value, StandardCharsets.UTF_8);
-    if (Arrays.equals(text.getBytes(StandardCharsets.UTF_8), value)
-        && text.chars().noneMatch(Character::isISOControl)) {
-      return new LdapUser(text, entry.getDN(), groups);
+    String idText = new String(idBytes, StandardCharsets.UTF_8);
+    if (Arrays.equals(idText.getBytes(StandardCharsets.UTF_8), idBytes)
+        && idText.chars().noneMatch(Character::isISOControl)) {
+      return new LdapUser(idText, entry.getDN(), groups);
     }
     // PostgreSQL cannot store U+0000 in text, so no stored subject contains it.
     return new LdapUser(
-        HexFormat.of().formatHex(value), text.indexOf(0) < 0 ? text : entry.getDN(), groups);
+        HexFormat.of().formatHex(idBytes), idText.indexOf(0) < 0 ? idText : entry.getDN(), groups);
   }
 
   /**
@@ -254,12 +254,12 @@ final class LdapDirectory {
       List<Filter> memberFilters = new ArrayList<>(posixGroupFilters(entry, name));
       memberFilters.addAll(memberFilters(Stream.concat(Stream.of(dn), groups.stream())));
       for (int depth = 0; depth < MAX_GROUP_DEPTH && !memberFilters.isEmpty(); depth++) {
-        Set<String> next =
+        Set<String> nextGroups =
             searchDns(
                 connection, settings.groupsBelow().get(), Filter.createORFilter(memberFilters));
-        next.removeAll(groups);
-        groups.addAll(next);
-        memberFilters = memberFilters(next.stream());
+        nextGroups.removeAll(groups);
+        groups.addAll(nextGroups);
+        memberFilters = memberFilters(nextGroups.stream());
       }
     }
     return groups.stream().flatMap(LdapDirectory::groupNames).distinct().toList();
@@ -270,11 +270,11 @@ final class LdapDirectory {
     return entry == null
         ? List.of()
         : Stream.of(settings.groups(), TRANSITIVE_GROUPS_ATTRIBUTE)
-            .flatMap(attribute -> values(entry, attribute))
+            .flatMap(attribute -> attributeValues(entry, attribute))
             .toList();
   }
 
-  private static Stream<String> values(SearchResultEntry entry, String attribute) {
+  private static Stream<String> attributeValues(SearchResultEntry entry, String attribute) {
     return Stream.ofNullable(entry.getAttributeValues(attribute)).flatMap(Arrays::stream);
   }
 
@@ -282,11 +282,11 @@ final class LdapDirectory {
     Stream<String> names =
         entry == null
             ? Stream.of(name)
-            : Stream.concat(Stream.of(name), values(entry, UID_ATTRIBUTE));
+            : Stream.concat(Stream.of(name), attributeValues(entry, UID_ATTRIBUTE));
     Stream<Filter> primary =
         entry == null
             ? Stream.of()
-            : values(entry, GID_ATTRIBUTE)
+            : attributeValues(entry, GID_ATTRIBUTE)
                 .map(number ->
                     Filter.createANDFilter(
                         Filter.createEqualityFilter("objectClass", "posixGroup"),
@@ -326,37 +326,37 @@ final class LdapDirectory {
   /** The group's SID is the user's SID with a different last component ([MS-DTYP], 2.4.2.2). */
   private Optional<String> findPrimaryGroup(LDAPConnection connection, SearchResultEntry entry)
       throws LDAPException {
-    @Nullable Integer number = entry.getAttributeValueAsInteger(PRIMARY_GROUP_ATTRIBUTE);
+    @Nullable Integer primaryGroupId = entry.getAttributeValueAsInteger(PRIMARY_GROUP_ATTRIBUTE);
     byte @Nullable [] sid = entry.getAttributeValueBytes(SID_ATTRIBUTE);
-    if (number == null || sid == null || sid.length < Integer.BYTES) {
+    if (primaryGroupId == null || sid == null || sid.length < Integer.BYTES) {
       return Optional.empty();
     }
-    byte[] group = sid.clone();
-    ByteBuffer.wrap(group)
+    byte[] groupSid = sid.clone();
+    ByteBuffer.wrap(groupSid)
         .order(ByteOrder.LITTLE_ENDIAN)
-        .putInt(group.length - Integer.BYTES, number);
-    Filter filter = Filter.createEqualityFilter(SID_ATTRIBUTE, group);
+        .putInt(groupSid.length - Integer.BYTES, primaryGroupId);
+    Filter filter = Filter.createEqualityFilter(SID_ATTRIBUTE, groupSid);
     return searchDns(connection, domainDn(), filter).stream().findFirst();
   }
 
   /** Returns the domain part of the user base DN, such as {@code dc=example,dc=com}. */
   private String domainDn() throws LDAPException {
     DN userBaseDn = new DN(settings.people());
-    DN domain =
+    DN domainDn =
         new DN(
             Arrays.stream(userBaseDn.getRDNs())
                 .filter(rdn -> rdn.hasAttribute("dc"))
                 .toArray(RDN[]::new));
-    return (domain.isNullDN() ? userBaseDn : domain).toString();
+    return (domainDn.isNullDN() ? userBaseDn : domainDn).toString();
   }
 
   /** {@code cn=dba,ou=groups}, and {@code dba}. */
   private static Stream<String> groupNames(String group) {
     try {
-      @Nullable RDN first = new DN(group).getRDN();
+      @Nullable RDN firstRdn = new DN(group).getRDN();
       return Stream.concat(
               Stream.of(group),
-              first == null ? Stream.of() : Arrays.stream(first.getAttributeValues()))
+              firstRdn == null ? Stream.of() : Arrays.stream(firstRdn.getAttributeValues()))
           .map(LdapDirectory::normalize);
     } catch (LDAPException invalidDn) {
       return Stream.of(normalize(group));

@@ -14,7 +14,7 @@ import org.failoverdashboard.web.sso.IdentityProviderSettings;
 
 /** Parses the LDAP settings and collects all errors, each with the name of its variable. */
 final class LdapSettingsReader {
-  private static final String PREFIX = "FAILOVER_LDAP_";
+  private static final String VARIABLE_PREFIX = "FAILOVER_LDAP_";
   private static final int TLS_PORT = 636;
   private static final int PLAIN_PORT = 389;
 
@@ -39,7 +39,7 @@ final class LdapSettingsReader {
   }
 
   private LdapSettingsReader(Function<String, Optional<String>> lookup) {
-    providerSettings = new IdentityProviderSettings(PREFIX, lookup);
+    providerSettings = new IdentityProviderSettings(VARIABLE_PREFIX, lookup);
   }
 
   /**
@@ -114,11 +114,11 @@ final class LdapSettingsReader {
   }
 
   private boolean readStartTls() {
-    String text = providerSettings.text("STARTTLS").orElseThrow();
-    if (!text.equals("true") && !text.equals("false")) {
-      providerSettings.wrong("STARTTLS", "\"" + text + "\" must be true or false");
+    String settingValue = providerSettings.text("STARTTLS").orElseThrow();
+    if (!settingValue.equals("true") && !settingValue.equals("false")) {
+      providerSettings.wrong("STARTTLS", "\"" + settingValue + "\" must be true or false");
     }
-    return text.equals("true");
+    return settingValue.equals("true");
   }
 
   private LdapTlsMode tlsMode(URI url, boolean startTls) {

@@ -57,12 +57,12 @@ final class BrowserCatchUp {
    */
   void sendMissed(Now now, Consumer<BrowserChannel> onAdmitted) {
     for (int i = 0; i < BATCH_SIZE; i++) {
-      var next = pendingChannels.entrySet().iterator();
-      if (!next.hasNext()) {
+      var pendingIterator = pendingChannels.entrySet().iterator();
+      if (!pendingIterator.hasNext()) {
         return;
       }
-      Map.Entry<BrowserChannel, Optional<Change.Seen>> entry = next.next();
-      next.remove();
+      Map.Entry<BrowserChannel, Optional<Change.Seen>> entry = pendingIterator.next();
+      pendingIterator.remove();
       BrowserChannel channel = entry.getKey();
       onAdmitted.accept(channel);
       channel.restart(catchUpFrames(channel.visibleClusters(), entry.getValue(), now));

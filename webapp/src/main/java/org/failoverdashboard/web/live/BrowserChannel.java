@@ -30,8 +30,8 @@ final class BrowserChannel {
   private final Room room;
   private final SerializedPush.Latest pendingPushes;
   private final Listener listener;
-  private final AtomicInteger signals = new AtomicInteger();
-  private volatile boolean inFlight;
+  private final AtomicInteger sendSignals = new AtomicInteger();
+  private volatile boolean sendInFlight;
 
   /** How many frames were sent. */
   private final AtomicInteger sendCount = new AtomicInteger();
@@ -85,9 +85,9 @@ final class BrowserChannel {
    */
   void offer(List<WebSocketFrame> frames) {
     synchronized (pendingPushes) {
-      enqueue(frames);
+      enqueueFrames(frames);
     }
-    pump();
+    sendPending();
   }
 
   /** Forgets what waits; these frames say all of it, or all that it has not seen. */
@@ -99,7 +99,7 @@ final class BrowserChannel {
       catchUpFrames.clear();
       catchUpFrames.addAll(frames);
     }
-    pump();
+    sendPending();
   }
 
   VisibleClusters visibleClusters() {
@@ -116,7 +116,7 @@ final class BrowserChannel {
    */
   void onTick() {
     int now = sendCount.get();
-    stalledSeconds = inFlight && now == lastSendCount ? stalledSeconds + 1 : 0;
+    stalledSeconds = sendInFlight && now == lastSendCount ? stalledSeconds + 1 : 0;
     lastSendCount = now;
     if (stalledSeconds >= MAX_STALL_SECONDS) {
       close("too slow");
@@ -129,22 +129,22 @@ final class BrowserChannel {
     wire.close(Wire.TRY_AGAIN_LATER, reason);
   }
 
-  private void enqueue(List<WebSocketFrame> frames) {
+  private void enqueueFrames(List<WebSocketFrame> frames) {
     if (pace != Pace.KEEPS_UP) {
       return;
     }
-    boolean shortQueue = readyFrames.size() < room.frames() && pendingPushes.size() == 0;
+    boolean queueIsShort = readyFrames.size() < room.frames() && pendingPushes.size() == 0;
     readyFrames.addAll(frames);
-    if (shortQueue) {
+    if (queueIsShort) {
       return;
     }
-    boolean fits = true;
+    boolean pushesFit = true;
     for (WebSocketFrame frame = readyFrames.poll(); frame != null; frame = readyFrames.poll()) {
       for (SerializedPush serializedPush : frame.messages()) {
-        fits &= pendingPushes.put(serializedPush);
+        pushesFit &= pendingPushes.put(serializedPush);
       }
     }
-    if (!fits) {
+    if (!pushesFit) {
       pendingPushes.clear();
       pace = Pace.BEHIND;
     }
@@ -154,19 +154,19 @@ final class BrowserChannel {
    * Starts the next send if none is under way. A send may end before it returns: then this loop
    * goes on, rather than a recursion that a long queue would make deep.
    */
-  private void pump() {
-    if (signals.getAndIncrement() > 0) {
+  private void sendPending() {
+    if (sendSignals.getAndIncrement() > 0) {
       return;
     }
     int pendingSignals = 1;
     do {
       sendNext();
-      pendingSignals = signals.addAndGet(-pendingSignals);
+      pendingSignals = sendSignals.addAndGet(-pendingSignals);
     } while (pendingSignals > 0);
   }
 
   private void sendNext() {
-    if (inFlight || closed) {
+    if (sendInFlight || closed) {
       return;
     }
     boolean hasPending;
@@ -182,7 +182,7 @@ final class BrowserChannel {
       listener.readsAgain(this);
     } else if (hasPending) {
       sendCount.incrementAndGet();
-      inFlight = true;
+      sendInFlight = true;
       wire.send(this::nextFrame, this::onSendFinished);
     }
   }
@@ -213,8 +213,8 @@ final class BrowserChannel {
     if (sentFrame != null) {
       listener.sent(sentFrame);
     }
-    inFlight = false;
-    pump();
+    sendInFlight = false;
+    sendPending();
   }
 
   /** The transport to one browser. */

@@ -24,7 +24,7 @@ final class DashboardSnapshotCache {
 
   private final Function<VisibleClusters, DashboardState> stateProvider;
   private final SerializedPush.Writer writer;
-  private final Map<VisibleClusters, Written> last = new HashMap<>();
+  private final Map<VisibleClusters, Written> cachedSnapshots = new HashMap<>();
 
   /**
    * A snapshot.
@@ -47,10 +47,10 @@ final class DashboardSnapshotCache {
   /** One that is young; the one of now where there is none. */
   Written recentSnapshot(VisibleClusters visibleClusters, String epoch, long seq) {
     long now = writer.time().nanoTime();
-    last.values().removeIf(written -> now - written.atNanos() >= MAX_AGE.toNanos());
-    Written cached = last.get(visibleClusters);
-    return cached != null && cached.epoch().equals(epoch)
-        ? cached
+    cachedSnapshots.values().removeIf(written -> now - written.atNanos() >= MAX_AGE.toNanos());
+    Written cachedSnapshot = cachedSnapshots.get(visibleClusters);
+    return cachedSnapshot != null && cachedSnapshot.epoch().equals(epoch)
+        ? cachedSnapshot
         : createSnapshot(visibleClusters, epoch, seq);
   }
 
@@ -58,7 +58,7 @@ final class DashboardSnapshotCache {
   Written createSnapshot(VisibleClusters visibleClusters, String epoch, long seq) {
     Written snapshot =
         new Written(epoch, seq, writer.time().nanoTime(), serialize(visibleClusters, epoch, seq));
-    last.put(visibleClusters, snapshot);
+    cachedSnapshots.put(visibleClusters, snapshot);
     return snapshot;
   }
 
@@ -101,11 +101,11 @@ final class DashboardSnapshotCache {
                 .max()
                 .orElse(0));
     return IntStream.range(0, Math.max(1, Math.ceilDiv(maxSize, CLUSTERS_PER_SLICE)))
-        .mapToObj(number -> slice(dashboardState, number))
+        .mapToObj(number -> buildSlice(dashboardState, number))
         .toList();
   }
 
-  private static Slice slice(DashboardState dashboardState, int number) {
+  private static Slice buildSlice(DashboardState dashboardState, int number) {
     List<ObserverStatus> instances = new ArrayList<>();
     for (ObserverStatus instance : dashboardState.observers()) {
       instances.add(instance.with(sliceOf(instance.sees(), number)));
@@ -117,8 +117,8 @@ final class DashboardSnapshotCache {
   }
 
   private static <T> List<T> sliceOf(List<T> items, int number) {
-    int from = Math.min(items.size(), number * CLUSTERS_PER_SLICE);
-    return items.subList(from, Math.min(items.size(), from + CLUSTERS_PER_SLICE));
+    int fromIndex = Math.min(items.size(), number * CLUSTERS_PER_SLICE);
+    return items.subList(fromIndex, Math.min(items.size(), fromIndex + CLUSTERS_PER_SLICE));
   }
 
   /** The picture with the clusters, regions and sights of that slice alone. */

@@ -34,14 +34,14 @@ public class LiveEndpoint extends Endpoint {
   private static final System.Logger LOG = System.getLogger(LiveEndpoint.class.getName());
 
   @Inject private LiveEventQueue eventQueue;
-  @Inject private WebSocketAuthorizer sessions;
+  @Inject private WebSocketAuthorizer sessionAuthorizer;
 
   private @Nullable BrowserChannel channel;
 
   @Override
   public void onOpen(Session session, EndpointConfig config) {
     rejectIncomingMessages(session);
-    sessions
+    sessionAuthorizer
         .admit(session)
         .ifPresent(visibleClusters ->
             channel =
@@ -56,14 +56,14 @@ public class LiveEndpoint extends Endpoint {
     session.setMaxTextMessageBufferSize(0);
     session.setMaxBinaryMessageBufferSize(0);
     session.addMessageHandler(
-        String.class, (String _, boolean _) -> sessions.rejectMessage(session));
+        String.class, (String _, boolean _) -> sessionAuthorizer.rejectMessage(session));
     session.addMessageHandler(
-        ByteBuffer.class, (ByteBuffer _, boolean _) -> sessions.rejectMessage(session));
+        ByteBuffer.class, (ByteBuffer _, boolean _) -> sessionAuthorizer.rejectMessage(session));
   }
 
   @Override
   public void onClose(Session session, CloseReason reason) {
-    sessions.remove(session);
+    sessionAuthorizer.remove(session);
     if (channel != null) {
       eventQueue.leave(channel);
     }
@@ -77,11 +77,11 @@ public class LiveEndpoint extends Endpoint {
 
   static Change.@Nullable Seen parseResumePosition(Map<String, List<String>> parameters) {
     String epoch = firstValue(parameters, "epoch");
-    String since = firstValue(parameters, "since");
-    if (epoch == null || since == null || !since.matches("\\d{1,18}")) {
+    String sinceParameter = firstValue(parameters, "since");
+    if (epoch == null || sinceParameter == null || !sinceParameter.matches("\\d{1,18}")) {
       return null;
     }
-    return new Change.Seen(epoch, Long.parseLong(since));
+    return new Change.Seen(epoch, Long.parseLong(sinceParameter));
   }
 
   private static @Nullable String firstValue(Map<String, List<String>> parameters, String name) {
@@ -98,10 +98,10 @@ public class LiveEndpoint extends Endpoint {
     private final Session session;
     private final RemoteEndpoint.Basic remote;
     private final boolean acceptsCompression;
-    private final Executor sender;
+    private final Executor sendExecutor;
 
-    SessionWire(Session session, Executor sender) {
-      this.sender = sender;
+    SessionWire(Session session, Executor sendExecutor) {
+      this.sendExecutor = sendExecutor;
       this.session = session;
       this.remote = session.getBasicRemote();
       this.acceptsCompression =
@@ -111,18 +111,18 @@ public class LiveEndpoint extends Endpoint {
     @Override
     public void send(
         Supplier<@Nullable WebSocketFrame> next, Consumer<@Nullable Throwable> onComplete) {
-      sender.execute(() -> onComplete.accept(write(next)));
+      sendExecutor.execute(() -> onComplete.accept(writeFrame(next)));
     }
 
     /**
      * Returns any failure instead of throwing, so that the channel always completes; null on
      * success.
      */
-    private @Nullable Throwable write(Supplier<@Nullable WebSocketFrame> next) {
+    private @Nullable Throwable writeFrame(Supplier<@Nullable WebSocketFrame> next) {
       try {
         WebSocketFrame frame = next.get();
         if (frame != null) {
-          write(frame);
+          writeFrame(frame);
         }
         return null;
       } catch (IOException | RuntimeException | OutOfMemoryError failure) {
@@ -130,7 +130,7 @@ public class LiveEndpoint extends Endpoint {
       }
     }
 
-    private void write(WebSocketFrame frame) throws IOException {
+    private void writeFrame(WebSocketFrame frame) throws IOException {
       Optional<ByteBuffer> compressed = acceptsCompression ? frame.compressed() : Optional.empty();
       if (compressed.isPresent()) {
         remote.sendBinary(compressed.get());

@@ -49,7 +49,7 @@ public class LiveEventQueue {
   private static final int TIMING_SAMPLE_INTERVAL = 16;
 
   private final LiveFeedRunner runner =
-      new LiveFeedRunner(this::newFeed, this::currentState, this::recordSessionCount);
+      new LiveFeedRunner(this::newFeed, this::currentStateChanges, this::recordSessionCount);
 
   @Inject private DegradedComponents components;
   @Inject private DashboardStateService stateService;
@@ -57,15 +57,15 @@ public class LiveEventQueue {
   @Inject private FaultSimulationService simulationService;
   @Inject private LiveClusterViews live;
   @Inject private ReadinessSummaries summaries;
-  @Inject private ObjectMapper json;
+  @Inject private ObjectMapper jsonMapper;
   @Inject private IdGenerator idGenerator;
   @Inject private Time time;
   @Inject private PushMetrics metrics;
-  @Inject private SendExecutor sender;
+  @Inject private SendExecutor sendExecutor;
 
   /** Returns the executor that all sessions share for their writes. */
   Executor sender() {
-    return sender;
+    return sendExecutor;
   }
 
   /** Runs before other listeners to keep the display latency low (CDI 4.1, "Observer ordering"). */
@@ -76,10 +76,10 @@ public class LiveEventQueue {
   }
 
   void onChanged(@Observes ReadinessChanged changed) {
-    live.cluster(changed.cluster().name()).ifPresent(this::reassess);
+    live.cluster(changed.cluster().name()).ifPresent(this::refreshReadiness);
   }
 
-  private void reassess(ClusterView view) {
+  private void refreshReadiness(ClusterView view) {
     summaries.refresh(view.id(), readiness -> pushReadiness(view.name(), readiness));
   }
 
@@ -122,7 +122,7 @@ public class LiveEventQueue {
   void tick(List<Degraded> degraded) {
     runner.offer(() -> new Change.ObserversMoved(instanceStatus.now(), time.nanoTime()));
     runner.offer(() -> new Change.Tick(degraded));
-    summaries.due(live.clusters()).forEach(this::reassess);
+    summaries.due(live.clusters()).forEach(this::refreshReadiness);
   }
 
   /** A browser came; it is sent what its owner may see until {@link #leave}. */
@@ -153,24 +153,24 @@ public class LiveEventQueue {
   }
 
   private LiveFeed newFeed() {
-    return new LiveFeed(idGenerator.next().toString(), stateService::now, json, time);
+    return new LiveFeed(idGenerator.next().toString(), stateService::now, jsonMapper, time);
   }
 
-  private List<Change> currentState() {
+  private List<Change> currentStateChanges() {
     long sinceNanos = time.nanoTime();
     Instant timestamp = time.now();
-    List<Change> state = new ArrayList<>();
+    List<Change> changes = new ArrayList<>();
     for (ClusterView view : live.clusters()) {
       UpdateThrottle.Due due = toViewUpdate(view, timestamp, sinceNanos);
       ClusterStatus.Ready readiness = summaries.of(view.id());
-      state.add(
+      changes.add(
           readiness == null
               ? new Change.ViewChanged(due)
               : new Change.ReadinessMoved(due, readiness));
     }
-    state.add(new Change.ObserversMoved(instanceStatus.now(), sinceNanos));
-    state.add(new Change.Tick(components.degraded()));
-    return state;
+    changes.add(new Change.ObserversMoved(instanceStatus.now(), sinceNanos));
+    changes.add(new Change.Tick(components.degraded()));
+    return changes;
   }
 
   private UpdateThrottle.Due toViewUpdate(ClusterView view, Instant timestamp, long sinceNanos) {

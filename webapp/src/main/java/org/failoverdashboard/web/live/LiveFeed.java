@@ -40,7 +40,7 @@ final class LiveFeed {
   private static final int BACKLOG_SIZE = 4_096;
 
   /** No keepalive is sent within this time after a message. */
-  private static final Duration RECENT_WINDOW = Duration.ofMillis(900);
+  private static final Duration RECENT_SEND_WINDOW = Duration.ofMillis(900);
 
   private static final String NUMBERS_KEY = "numbers";
 
@@ -56,7 +56,7 @@ final class LiveFeed {
   private final Time time;
 
   /** Each with the moment in which it joined, by the monotonic clock. */
-  private final Map<BrowserChannel, Long> channels = new LinkedHashMap<>();
+  private final Map<BrowserChannel, Long> joinedNanosByChannel = new LinkedHashMap<>();
 
   /** What those see who do not see everything; a round is put together for each of them. */
   private final Set<VisibleClusters> restrictedAudiences = new HashSet<>();
@@ -67,7 +67,7 @@ final class LiveFeed {
   private final BatchTimer batchTimer = new BatchTimer();
   private final MetricsBandwidthBudget budget = new MetricsBandwidthBudget();
   private final SentInstanceStates sentStates = new SentInstanceStates();
-  private final Map<ClusterId, ClusterStatus.Ready> readiness = new HashMap<>();
+  private final Map<ClusterId, ClusterStatus.Ready> readinessByCluster = new HashMap<>();
   private List<Degraded> degraded = List.of();
   private long seq;
   private long eventCount;
@@ -99,23 +99,23 @@ final class LiveFeed {
     switch (change) {
       case Change.ViewChanged(var due) -> updateThrottle.enqueue(due);
       case Change.ReadinessMoved(var due, var newReadiness) -> {
-        if (!newReadiness.equals(readiness.put(due.view().id(), newReadiness))) {
+        if (!newReadiness.equals(readinessByCluster.put(due.view().id(), newReadiness))) {
           updateThrottle.enqueueUrgent(due);
         }
       }
       case Change.IncidentMoved(var incident, long sinceNanos) ->
-          send(
+          enqueuePush(
               "incident:" + incident.id(),
               Audience.of(incident.cluster()),
               sinceNanos,
               (n, timestamp) -> new PushMessage.OfIncident(n, timestamp, incident));
       case Change.Happened(var event, long sinceNanos) ->
-          send(
+          enqueuePush(
               nextEventKey(),
               audienceFor(event),
               sinceNanos,
               (n, timestamp) -> new PushMessage.OfEvent(n, timestamp, event));
-      case Change.InventoryMoved() -> restart();
+      case Change.InventoryMoved() -> startNewEpoch();
       case Change.ObserversMoved(var instances, long sinceNanos) ->
           sendInstanceChanges(instances, sinceNanos);
       case Change.SightMoved(String instanceName, var observation, long sinceNanos) ->
@@ -124,11 +124,11 @@ final class LiveFeed {
       case Change.Joined(BrowserChannel channel, Change.Seen seen) ->
           browserCatchUp.add(channel, seen);
       case Change.Left(BrowserChannel channel) -> {
-        channels.remove(channel);
+        joinedNanosByChannel.remove(channel);
         browserCatchUp.remove(channel);
       }
       case Change.ReadsAgain(BrowserChannel channel) -> {
-        if (channels.containsKey(channel)) {
+        if (joinedNanosByChannel.containsKey(channel)) {
           browserCatchUp.add(channel, null);
         }
       }
@@ -139,7 +139,7 @@ final class LiveFeed {
   void flush() {
     long now = time.nanoTime();
     if (!outgoing.isEmpty() || updateThrottle.nanosUntilDue(now).equals(OptionalLong.of(0))) {
-      batchTimer.startBatching(now, channels.size());
+      batchTimer.startBatching(now, joinedNanosByChannel.size());
     }
     if (batchTimer.remainingNanos(now) > 0) {
       return;
@@ -174,7 +174,7 @@ final class LiveFeed {
   /** In how many nanoseconds numbers are worth a round of their own; empty when none wait. */
   private OptionalLong nanosUntilNumbersDue(long now) {
     return updateThrottle.hasPendingNumbers()
-        ? OptionalLong.of(budget.remainingNanos(now, channels.size()))
+        ? OptionalLong.of(budget.remainingNanos(now, joinedNanosByChannel.size()))
         : OptionalLong.empty();
   }
 
@@ -184,7 +184,7 @@ final class LiveFeed {
   }
 
   int sessionCount() {
-    return channels.size();
+    return joinedNanosByChannel.size();
   }
 
   /** Reuses keys, so that only as many events are kept as a page shows. */
@@ -192,38 +192,38 @@ final class LiveFeed {
     return "event:" + eventCount++ % DashboardStateService.MAX_EVENTS;
   }
 
-  private void restart() {
+  private void startNewEpoch() {
     sendBatch();
     seq++;
     updateThrottle.clear();
     epoch = runId + "." + ++restartCount;
-    channels.keySet().forEach(channel -> browserCatchUp.add(channel, null));
+    joinedNanosByChannel.keySet().forEach(channel -> browserCatchUp.add(channel, null));
   }
 
   private void tick(List<Degraded> degradedParts) {
     long now = time.nanoTime();
-    channels.forEach((channel, joinedNanos) -> {
+    joinedNanosByChannel.forEach((channel, joinedNanos) -> {
       channel.onTick();
       if (now - joinedNanos > MAX_SESSION_DURATION.toNanos()) {
         channel.close("come again");
       }
     });
-    channels.keySet().removeIf(BrowserChannel::isClosed);
-    if (channels.isEmpty()) {
+    joinedNanosByChannel.keySet().removeIf(BrowserChannel::isClosed);
+    if (joinedNanosByChannel.isEmpty()) {
       secondsUnused++;
     }
     restrictedAudiences.clear();
-    channels.keySet().forEach(this::trackAudience);
+    joinedNanosByChannel.keySet().forEach(this::trackAudience);
     if (!degradedParts.equals(degraded)) {
       degraded = degradedParts;
-      send(
+      enqueuePush(
           "degraded",
           Audience.ALL_USERS,
           now,
           (n, timestamp) -> new PushMessage.OfDegraded(n, timestamp, degradedParts));
       return;
     }
-    if (outgoing.isEmpty() && !batchTimer.hasSentSince(now - RECENT_WINDOW.toNanos())) {
+    if (outgoing.isEmpty() && !batchTimer.hasSentSince(now - RECENT_SEND_WINDOW.toNanos())) {
       outgoing.add(write("pulse", PushMessage.Pulse::new));
     } else if (!restrictedAudiences.isEmpty()) {
       // What was sent may have been of clusters that they do not see.
@@ -233,7 +233,7 @@ final class LiveFeed {
 
   private void admit(BrowserChannel channel, long now) {
     secondsUnused = 0;
-    channels.putIfAbsent(channel, now);
+    joinedNanosByChannel.putIfAbsent(channel, now);
     trackAudience(channel);
   }
 
@@ -250,7 +250,7 @@ final class LiveFeed {
   private void sendInstanceChanges(List<ObserverStatus> instances, long sinceNanos) {
     if (sentStates.updateHeadsIfChanged(instances)) {
       List<ObserverHead> heads = instances.stream().map(ObserverHead::from).toList();
-      send(
+      enqueuePush(
           "observers",
           Audience.ALL_USERS,
           sinceNanos,
@@ -265,8 +265,8 @@ final class LiveFeed {
   }
 
   private void sendCluster(UpdateThrottle.Due due) {
-    ClusterStatus cluster = ClusterStatus.of(due.view(), readiness.get(due.view().id()));
-    send(
+    ClusterStatus cluster = ClusterStatus.of(due.view(), readinessByCluster.get(due.view().id()));
+    enqueuePush(
         "cluster:" + cluster.id(),
         Audience.of(cluster.name()),
         due.sinceNanos(),
@@ -277,7 +277,7 @@ final class LiveFeed {
     if (!sentStates.updateIfChanged(instanceName, observation)) {
       return;
     }
-    send(
+    enqueuePush(
         "sees:" + instanceName + ":" + observation.cluster(),
         Audience.of(observation.cluster()),
         sinceNanos,
@@ -285,7 +285,7 @@ final class LiveFeed {
   }
 
   /** With the next round. */
-  private void send(
+  private void enqueuePush(
       String key, Audience audience, long sinceNanos, SerializedPush.Writer.Numbered numbered) {
     seq++;
     SerializedPush serializedPush =
@@ -303,7 +303,7 @@ final class LiveFeed {
     restrictedAudiences.forEach(audience -> framesByAudience.put(audience, batchFrames(audience)));
     outgoing.clear();
     long startNanos = time.nanoTime();
-    channels
+    joinedNanosByChannel
         .keySet()
         .forEach(channel ->
             channel.offer(framesByAudience.getOrDefault(channel.visibleClusters(), List.of())));
@@ -322,10 +322,10 @@ final class LiveFeed {
       return;
     }
     List<UpdateThrottle.Due> due =
-        updateThrottle.takeNumberUpdates(budget.maxNodes(now, channels.size()));
+        updateThrottle.takeNumberUpdates(budget.maxNodes(now, joinedNanosByChannel.size()));
     budget.markSent(now);
     // Metrics are not kept for later connections.
-    if (channels.isEmpty()) {
+    if (joinedNanosByChannel.isEmpty()) {
       return;
     }
     List<ClusterStatus> statuses =
@@ -359,11 +359,11 @@ final class LiveFeed {
     boolean updateHeadsIfChanged(List<ObserverStatus> instances) {
       List<ObserverHead> now =
           instances.stream().map(instance -> ObserverHead.from(instance).withoutAge()).toList();
-      boolean changed = !now.equals(heads);
+      boolean statusChanged = !now.equals(heads);
       heads = now;
       Set<String> names = new HashSet<>(instances.stream().map(ObserverStatus::name).toList());
       sentByInstance.keySet().retainAll(names);
-      return changed;
+      return statusChanged;
     }
 
     /** Whether it says something else than was told last; then it counts as told. */

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class LiveFeedRunner {
   /** Limits a batch, because changes may arrive faster than they are taken. */
-  private static final int MAX_BATCH = 2_000;
+  private static final int MAX_BATCH_SIZE = 2_000;
 
   private final Supplier<LiveFeed> feeds;
   private final Supplier<List<Change>> currentState;
-  private final IntConsumer sessions;
+  private final IntConsumer onSessionCount;
 
   /** Null while idle. Lock-free, because producers hold a cluster lock and must not block. */
   private volatile @Nullable BlockingQueue<Change> changes;
@@ -32,13 +32,13 @@ final class LiveFeedRunner {
   /**
    * @param feeds creates a feed with a new epoch
    * @param currentState describes the present, which a new feed compares later changes with
-   * @param sessions receives the number of connected browsers
+   * @param onSessionCount receives the number of connected browsers
    */
   LiveFeedRunner(
-      Supplier<LiveFeed> feeds, Supplier<List<Change>> currentState, IntConsumer sessions) {
+      Supplier<LiveFeed> feeds, Supplier<List<Change>> currentState, IntConsumer onSessionCount) {
     this.feeds = feeds;
     this.currentState = currentState;
-    this.sessions = sessions;
+    this.onSessionCount = onSessionCount;
   }
 
   /** Builds and queues a change if a feed is running. Snapshots must already include the change. */
@@ -68,16 +68,16 @@ final class LiveFeedRunner {
       currentState.get().forEach(activeFeed::accept);
     }
     OptionalLong delayNanos = activeFeed.nextFlush();
-    Change next =
+    Change nextChange =
         delayNanos.isEmpty()
             ? queue.take()
             : queue.poll(delayNanos.getAsLong(), TimeUnit.NANOSECONDS);
-    for (int batchSize = 1; next != null; batchSize++) {
-      activeFeed.accept(next);
-      next = batchSize < MAX_BATCH ? queue.poll() : null;
+    for (int batchSize = 1; nextChange != null; batchSize++) {
+      activeFeed.accept(nextChange);
+      nextChange = batchSize < MAX_BATCH_SIZE ? queue.poll() : null;
     }
     activeFeed.flush();
-    sessions.accept(activeFeed.sessionCount());
+    onSessionCount.accept(activeFeed.sessionCount());
     if (activeFeed.isUnused()) {
       stopIfEmpty(queue);
     }

@@ -24,7 +24,7 @@ class SendExecutor implements Executor {
   private static final Duration BLOCKED_THRESHOLD = Duration.ofMillis(10);
 
   private final BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
-  private final ThreadPoolExecutor sender =
+  private final ThreadPoolExecutor senderPool =
       new ThreadPoolExecutor(
           1,
           1,
@@ -33,12 +33,12 @@ class SendExecutor implements Executor {
           queue,
           Thread.ofPlatform().daemon().name("live-send").factory()) {
         @Override
-        protected void beforeExecute(Thread thread, Runnable write) {
-          runningWrite = write;
+        protected void beforeExecute(Thread thread, Runnable writeTask) {
+          runningWrite = writeTask;
         }
 
         @Override
-        protected void afterExecute(Runnable write, @Nullable Throwable failure) {
+        protected void afterExecute(Runnable writeTask, @Nullable Throwable failure) {
           runningWrite = null;
         }
       };
@@ -50,21 +50,21 @@ class SendExecutor implements Executor {
   @Inject
   SendExecutor(Time time) {
     this.time = time;
-    sender.allowCoreThreadTimeOut(true);
+    senderPool.allowCoreThreadTimeOut(true);
   }
 
   @Override
-  public void execute(Runnable write) {
+  public void execute(Runnable writeTask) {
     if (isRunning(blockedWrite)) {
-      runSeparately(write);
+      runSeparately(writeTask);
     } else {
-      sender.execute(write);
+      senderPool.execute(writeTask);
       startWatchdog();
     }
   }
 
-  private boolean isRunning(@Nullable Runnable write) {
-    return write != null && write.equals(runningWrite);
+  private boolean isRunning(@Nullable Runnable writeTask) {
+    return writeTask != null && writeTask.equals(runningWrite);
   }
 
   private void startWatchdog() {
@@ -74,23 +74,23 @@ class SendExecutor implements Executor {
   }
 
   private void checkProgress() {
-    Runnable before = runningWrite;
+    Runnable previousWrite = runningWrite;
     try {
       time.sleep(BLOCKED_THRESHOLD);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
-    if (isRunning(before)) {
-      blockedWrite = before;
-      for (Runnable write = queue.poll(); write != null; write = queue.poll()) {
-        runSeparately(write);
+    if (isRunning(previousWrite)) {
+      blockedWrite = previousWrite;
+      for (Runnable writeTask = queue.poll(); writeTask != null; writeTask = queue.poll()) {
+        runSeparately(writeTask);
       }
     }
     watchdogRunning.set(false);
     startWatchdog();
   }
 
-  private static void runSeparately(Runnable write) {
-    Thread.ofVirtual().name("push").start(write);
+  private static void runSeparately(Runnable writeTask) {
+    Thread.ofVirtual().name("push").start(writeTask);
   }
 }

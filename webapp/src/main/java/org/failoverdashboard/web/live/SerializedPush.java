@@ -84,7 +84,7 @@ record SerializedPush(String key, long seq, String text, long sinceNanos, Audien
    */
   static final class Latest {
     private final int capacity;
-    private final LinkedHashMap<String, SerializedPush> byKey = new LinkedHashMap<>();
+    private final LinkedHashMap<String, SerializedPush> pushesByKey = new LinkedHashMap<>();
     private long lastEvictedSeq;
 
     Latest(int capacity) {
@@ -93,24 +93,24 @@ record SerializedPush(String key, long seq, String text, long sinceNanos, Audien
 
     /** False when the oldest had to go to make room. */
     boolean put(SerializedPush serializedPush) {
-      byKey.putLast(serializedPush.key(), serializedPush);
-      if (byKey.size() <= capacity) {
+      pushesByKey.putLast(serializedPush.key(), serializedPush);
+      if (pushesByKey.size() <= capacity) {
         return true;
       }
-      lastEvictedSeq = byKey.pollFirstEntry().getValue().seq();
+      lastEvictedSeq = pushesByKey.pollFirstEntry().getValue().seq();
       return false;
     }
 
     /** The oldest of them, at least one, as many as go into one frame; they are left no more. */
     List<SerializedPush> takeBatch() {
       List<SerializedPush> batch = new ArrayList<>();
-      int length = 0;
-      while (!byKey.isEmpty()) {
-        length += byKey.firstEntry().getValue().text().length() + 1;
-        if (!batch.isEmpty() && length > WebSocketFrame.MAX_LENGTH) {
+      int batchLength = 0;
+      while (!pushesByKey.isEmpty()) {
+        batchLength += pushesByKey.firstEntry().getValue().text().length() + 1;
+        if (!batch.isEmpty() && batchLength > WebSocketFrame.MAX_LENGTH) {
           break;
         }
-        batch.add(byKey.pollFirstEntry().getValue());
+        batch.add(pushesByKey.pollFirstEntry().getValue());
       }
       return batch;
     }
@@ -120,17 +120,17 @@ record SerializedPush(String key, long seq, String text, long sinceNanos, Audien
       return seq < lastEvictedSeq
           ? Optional.empty()
           : Optional.of(
-              byKey.values().stream()
+              pushesByKey.values().stream()
                   .filter(serializedPush -> serializedPush.seq() > seq)
                   .toList());
     }
 
     void clear() {
-      byKey.clear();
+      pushesByKey.clear();
     }
 
     int size() {
-      return byKey.size();
+      return pushesByKey.size();
     }
   }
 }

@@ -36,7 +36,7 @@ final class UpdateThrottle {
   private record Pace(ClusterView sent, long sentNanos) {}
 
   private final long pauseNanos;
-  private final Map<ClusterId, Pace> paces = new HashMap<>();
+  private final Map<ClusterId, Pace> paceByCluster = new HashMap<>();
   private final Map<ClusterId, Due> urgentUpdates = new LinkedHashMap<>();
   private final Map<ClusterId, Due> detailUpdates = new LinkedHashMap<>();
   private final Map<ClusterId, Due> numberUpdates = new LinkedHashMap<>();
@@ -51,7 +51,7 @@ final class UpdateThrottle {
   void enqueue(Due due) {
     ClusterId id = due.view().id();
     newestUpdates.put(id, due);
-    Pace pace = paces.get(id);
+    Pace pace = paceByCluster.get(id);
     ChangeKind changeKind =
         pace == null || urgentUpdates.containsKey(id)
             ? ChangeKind.STATE
@@ -83,10 +83,10 @@ final class UpdateThrottle {
     ClusterId id = due.view().id();
     detailUpdates.remove(id);
     numberUpdates.remove(id);
-    urgentUpdates.put(id, newestUpdates.merge(id, due, UpdateThrottle::newer));
+    urgentUpdates.put(id, newestUpdates.merge(id, due, UpdateThrottle::newerUpdate));
   }
 
-  private static Due newer(Due existing, Due incoming) {
+  private static Due newerUpdate(Due existing, Due incoming) {
     return existing.sinceNanos() - incoming.sinceNanos() > 0 ? existing : incoming;
   }
 
@@ -95,10 +95,10 @@ final class UpdateThrottle {
     List<Due> due = new ArrayList<>(urgentUpdates.values());
     urgentUpdates.clear();
     for (Iterator<Due> iterator = detailUpdates.values().iterator(); iterator.hasNext(); ) {
-      Due next = iterator.next();
-      if (remainingNanos(next, nowNanos) <= 0) {
+      Due nextUpdate = iterator.next();
+      if (remainingNanos(nextUpdate, nowNanos) <= 0) {
         iterator.remove();
-        due.add(next);
+        due.add(nextUpdate);
       }
     }
     due.forEach(update -> markSent(update, nowNanos));
@@ -114,11 +114,11 @@ final class UpdateThrottle {
     int nodeCount = 0;
     for (Iterator<Due> iterator = numberUpdates.values().iterator();
         iterator.hasNext() && nodeCount < maxNodes; ) {
-      Due next = iterator.next();
+      Due nextUpdate = iterator.next();
       iterator.remove();
-      nodeCount += next.view().nodes().size();
-      paces.put(next.view().id(), new Pace(next.view(), sentNanos(next)));
-      due.add(next);
+      nodeCount += nextUpdate.view().nodes().size();
+      paceByCluster.put(nextUpdate.view().id(), new Pace(nextUpdate.view(), sentNanos(nextUpdate)));
+      due.add(nextUpdate);
     }
     return due;
   }
@@ -139,24 +139,24 @@ final class UpdateThrottle {
    * those clusters does not: the next one goes as a whole, whatever it says.
    */
   void clear() {
-    paces.keySet().removeAll(urgentUpdates.keySet());
-    paces.keySet().removeAll(detailUpdates.keySet());
+    paceByCluster.keySet().removeAll(urgentUpdates.keySet());
+    paceByCluster.keySet().removeAll(detailUpdates.keySet());
     urgentUpdates.clear();
     detailUpdates.clear();
     numberUpdates.clear();
   }
 
   private void markSent(Due due, long nowNanos) {
-    paces.put(due.view().id(), new Pace(due.view(), nowNanos));
+    paceByCluster.put(due.view().id(), new Pace(due.view(), nowNanos));
   }
 
   private long sentNanos(Due due) {
-    Pace before = paces.get(due.view().id());
-    return before == null ? due.sinceNanos() : before.sentNanos();
+    Pace previousPace = paceByCluster.get(due.view().id());
+    return previousPace == null ? due.sinceNanos() : previousPace.sentNanos();
   }
 
-  private long remainingNanos(Due next, long nowNanos) {
-    Pace pace = paces.get(next.view().id());
+  private long remainingNanos(Due nextUpdate, long nowNanos) {
+    Pace pace = paceByCluster.get(nextUpdate.view().id());
     return pace == null ? 0 : Math.max(0, pauseNanos - (nowNanos - pace.sentNanos()));
   }
 
@@ -174,19 +174,19 @@ final class UpdateThrottle {
           || before.paused() != after.paused()
           || before.diagnosis().kind() != after.diagnosis().kind()
           || !Objects.equals(before.primary(), after.primary())
-          || !allMatch(before.nodes(), after.nodes(), ChangeKind::sameState)) {
+          || !allNodesMatch(before.nodes(), after.nodes(), ChangeKind::sameState)) {
         return STATE;
       }
       return before.name().equals(after.name())
               && before.tags().equals(after.tags())
               && before.diagnosis().equals(after.diagnosis())
               && before.since().equals(after.since())
-              && allMatch(before.nodes(), after.nodes(), ChangeKind::hasSameDetails)
+              && allNodesMatch(before.nodes(), after.nodes(), ChangeKind::hasSameDetails)
           ? NUMBERS
           : WORDS;
     }
 
-    private static boolean allMatch(
+    private static boolean allNodesMatch(
         List<NodeView> before, List<NodeView> after, BiPredicate<NodeView, NodeView> equivalence) {
       if (before.size() != after.size()) {
         return false;
@@ -301,8 +301,8 @@ final class UpdateThrottle {
           hasSent
               ? Math.min(nowNanos - lastSentNanos, MAX_ACCRUAL.toNanos())
               : MAX_ACCRUAL.toNanos();
-      double bytes = BYTES_PER_SECOND * accruedNanos / 1e9;
-      return (int) Math.max(1, bytes / BYTES_PER_NODE / Math.max(1, sessions));
+      double budgetBytes = BYTES_PER_SECOND * accruedNanos / 1e9;
+      return (int) Math.max(1, budgetBytes / BYTES_PER_NODE / Math.max(1, sessions));
     }
 
     /** In how many nanoseconds numbers alone are worth a round. */

@@ -37,7 +37,7 @@ final class WebSocketFrame {
   /** Whether it goes to many: only then packing it pays. */
   private final boolean shared;
 
-  private volatile @Nullable ByteBuffer compressed;
+  private volatile @Nullable ByteBuffer compressedPayload;
 
   /** Caches the last merged frame, which many browsers share. */
   private volatile @Nullable WebSocketFrame mergedFrame;
@@ -82,16 +82,16 @@ final class WebSocketFrame {
   private static List<WebSocketFrame> split(List<SerializedPush> messages, boolean shared) {
     List<WebSocketFrame> frames = new ArrayList<>();
     List<SerializedPush> batch = new ArrayList<>();
-    int length = 0;
+    int batchLength = 0;
     for (SerializedPush serializedPush : messages) {
       int addedLength = serializedPush.text().length() + 1;
-      if (!batch.isEmpty() && length + addedLength > MAX_LENGTH) {
+      if (!batch.isEmpty() && batchLength + addedLength > MAX_LENGTH) {
         frames.add(new WebSocketFrame(batch, shared));
         batch.clear();
-        length = 0;
+        batchLength = 0;
       }
       batch.add(serializedPush);
-      length += addedLength;
+      batchLength += addedLength;
     }
     if (!batch.isEmpty()) {
       frames.add(new WebSocketFrame(batch, shared));
@@ -106,26 +106,26 @@ final class WebSocketFrame {
    * @param pendingFrames not empty; what is taken is left there no more
    */
   static WebSocketFrame takeMerged(Queue<WebSocketFrame> pendingFrames) {
-    WebSocketFrame first = pendingFrames.remove();
-    List<SerializedPush> mergedMessages = new ArrayList<>(first.messages);
-    int length = first.text.length();
+    WebSocketFrame firstFrame = pendingFrames.remove();
+    List<SerializedPush> mergedMessages = new ArrayList<>(firstFrame.messages);
+    int mergedLength = firstFrame.text.length();
     for (WebSocketFrame next = pendingFrames.peek(); next != null; next = pendingFrames.peek()) {
-      length += next.text.length();
-      if (length > MAX_LENGTH) {
+      mergedLength += next.text.length();
+      if (mergedLength > MAX_LENGTH) {
         break;
       }
       mergedMessages.addAll(next.messages);
       pendingFrames.remove();
     }
-    return mergedMessages.size() == first.messages.size()
-        ? first
-        : first.mergedFrame(mergedMessages);
+    return mergedMessages.size() == firstFrame.messages.size()
+        ? firstFrame
+        : firstFrame.mergedFrame(mergedMessages);
   }
 
   private WebSocketFrame mergedFrame(List<SerializedPush> mergedMessages) {
-    WebSocketFrame cached = mergedFrame;
-    if (cached != null && cached.messages.getLast() == mergedMessages.getLast()) {
-      return cached;
+    WebSocketFrame cachedFrame = mergedFrame;
+    if (cachedFrame != null && cachedFrame.messages.getLast() == mergedMessages.getLast()) {
+      return cachedFrame;
     }
     WebSocketFrame frame = new WebSocketFrame(mergedMessages, shared);
     mergedFrame = frame;
@@ -149,12 +149,12 @@ final class WebSocketFrame {
     if (!shared || text.length() < MIN_COMPRESSION_LENGTH) {
       return Optional.empty();
     }
-    ByteBuffer cached = compressed;
-    if (cached == null) {
-      cached = deflate(text);
-      compressed = cached;
+    ByteBuffer cachedPayload = compressedPayload;
+    if (cachedPayload == null) {
+      cachedPayload = deflate(text);
+      compressedPayload = cachedPayload;
     }
-    return Optional.of(cached.duplicate());
+    return Optional.of(cachedPayload.duplicate());
   }
 
   /** When the oldest of the changes in it became known, by the monotonic clock. */

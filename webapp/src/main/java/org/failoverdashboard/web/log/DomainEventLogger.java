@@ -44,18 +44,18 @@ class DomainEventLogger {
   }
 
   static Map<String, String> fields(DomainEvent event) {
-    Map<String, String> fields = new HashMap<>();
-    fields.put("event", event.id().toString());
-    event.cluster().ifPresent(cluster -> fields.put("cluster", cluster));
+    Map<String, String> logFields = new HashMap<>();
+    logFields.put("event", event.id().toString());
+    event.cluster().ifPresent(cluster -> logFields.put("cluster", cluster));
     if (event.payload().get("node") instanceof String node) {
-      fields.put("node", node);
+      logFields.put("node", node);
     }
     if (event.request() != null) {
-      fields.put("request", event.request().toString());
+      logFields.put("request", event.request().toString());
     }
     if (event.incident() != null) {
-      fields.put("incident", event.incident().toString());
+      logFields.put("incident", event.incident().toString());
     }
-    return fields;
+    return logFields;
   }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class ErrorGroups {
   static final int MAX_GROUPS = 200;
   private static final int MAX_MESSAGE_LENGTH = 500;
-  private static final int MAX_FRAMES = 12;
+  private static final int MAX_STACK_FRAMES = 12;
   private static final String OWN_PACKAGE_PREFIX = "org.failoverdashboard.";
 
   /**
@@ -61,8 +61,8 @@ public final class ErrorGroups {
     Key key =
         new Key(
             first == null ? loggerName + line.getMessage() : first.getClass().getName(), location);
-    Group before = groups.get(key);
-    if (before == null && groups.size() >= MAX_GROUPS) {
+    Group existingGroup = groups.get(key);
+    if (existingGroup == null && groups.size() >= MAX_GROUPS) {
       groups.entrySet().stream()
           .min(Comparator.comparing(entry -> entry.getValue().lastAt()))
           .map(Map.Entry::getKey)
@@ -77,13 +77,13 @@ public final class ErrorGroups {
                 : message,
             first == null ? null : first.getClass().getName(),
             location,
-            before == null ? 1 : before.count() + 1,
-            before == null ? line.getInstant() : before.firstAt(),
+            existingGroup == null ? 1 : existingGroup.count() + 1,
+            existingGroup == null ? line.getInstant() : existingGroup.firstAt(),
             line.getInstant(),
             first == null
                 ? List.of()
                 : Stream.of(first.getStackTrace())
-                    .limit(MAX_FRAMES)
+                    .limit(MAX_STACK_FRAMES)
                     .map(StackTraceElement::toString)
                     .toList()));
   }

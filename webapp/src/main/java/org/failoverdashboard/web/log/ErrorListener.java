@@ -22,18 +22,18 @@ public class ErrorListener implements Extension {
   private static final Logger ROOT_LOGGER = Logger.getLogger("");
 
   private final ErrorGroups groups = new ErrorGroups();
-  private final Handler lines = new Lines();
+  private final Handler logHandler = new Lines();
   private @Nullable Counter counter;
-  private long pendingCount;
+  private long pendingErrorCount;
 
   /** Must write no line itself. */
   private final class Lines extends Handler {
-    private final SimpleFormatter format = new SimpleFormatter();
+    private final SimpleFormatter formatter = new SimpleFormatter();
 
     @Override
     public void publish(LogRecord line) {
       if (ErrorGroups.isError(line)) {
-        groups.add(line, format.formatMessage(line));
+        groups.add(line, formatter.formatMessage(line));
         countError();
       }
     }
@@ -46,11 +46,11 @@ public class ErrorListener implements Extension {
   }
 
   void installHandler(@Observes AfterDeploymentValidation event) {
-    ROOT_LOGGER.addHandler(lines);
+    ROOT_LOGGER.addHandler(logHandler);
   }
 
   void removeHandler(@Observes BeforeShutdown event) {
-    ROOT_LOGGER.removeHandler(lines);
+    ROOT_LOGGER.removeHandler(logHandler);
   }
 
   /** The last seen first. */
@@ -60,13 +60,13 @@ public class ErrorListener implements Extension {
 
   /** With those that were written before there were metrics. */
   public synchronized void countBy(Counter errors) {
-    errors.inc(pendingCount);
+    errors.inc(pendingErrorCount);
     counter = errors;
   }
 
   private synchronized void countError() {
     if (counter == null) {
-      pendingCount++;
+      pendingErrorCount++;
     } else {
       counter.inc();
     }

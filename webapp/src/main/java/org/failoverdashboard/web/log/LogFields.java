@@ -20,15 +20,15 @@ public final class LogFields {
   /** Whatever this thread writes meanwhile has these fields; afterwards it has those of before. */
   public static <X extends Throwable> void during(Map<String, String> fields, Work<X> work)
       throws X {
-    Map<String, String> before = new HashMap<>();
-    LogRecordContext.getExtensions(before);
+    Map<String, String> previousFields = new HashMap<>();
+    LogRecordContext.getExtensions(previousFields);
     fields.forEach(LogRecordContext::addExtension);
     try {
       work.run();
     } finally {
       fields.keySet().forEach(LogRecordContext::removeExtension);
-      before.keySet().retainAll(fields.keySet());
-      before.forEach(LogRecordContext::addExtension);
+      previousFields.keySet().retainAll(fields.keySet());
+      previousFields.forEach(LogRecordContext::addExtension);
     }
   }
 }

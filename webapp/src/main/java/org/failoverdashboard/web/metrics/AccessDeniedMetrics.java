@@ -40,13 +40,13 @@ public class AccessDeniedMetrics {
       Metrics.metadata("failover_access_denied_total", "Access attempts denied since startup");
 
   /** Each once: a registry looks through all it has whenever it is asked for a counter. */
-  private final Map<Kind, Counter> denied = new EnumMap<>(Kind.class);
+  private final Map<Kind, Counter> deniedCounters = new EnumMap<>(Kind.class);
 
   @Inject
   public AccessDeniedMetrics(MetricRegistry registry) {
     for (Kind kind : Kind.values()) {
       Tag tag = new Tag("kind", Metrics.label(kind));
-      denied.put(kind, registry.counter(DENIED_METADATA, tag));
+      deniedCounters.put(kind, registry.counter(DENIED_METADATA, tag));
     }
   }
 
@@ -56,7 +56,7 @@ public class AccessDeniedMetrics {
   void onEvent(@Observes(during = TransactionPhase.AFTER_SUCCESS) DomainEvent event) {
     Kind kind = KIND_BY_EVENT_TYPE.get(event.type());
     if (kind != null) {
-      count(kind);
+      countDenial(kind);
     }
   }
 
@@ -68,10 +68,10 @@ public class AccessDeniedMetrics {
           case INVALID_TOKEN -> Kind.INVALID_TOKEN;
           case CROSS_ORIGIN -> Kind.CROSS_ORIGIN;
         };
-    count(kind);
+    countDenial(kind);
   }
 
-  private void count(Kind kind) {
-    Objects.requireNonNull(denied.get(kind)).inc();
+  private void countDenial(Kind kind) {
+    Objects.requireNonNull(deniedCounters.get(kind)).inc();
   }
 }

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ApplicationScoped
 class ClusterMetrics {
-  private static final Double UNKNOWN = Double.NaN;
+  private static final Double UNKNOWN_VALUE = Double.NaN;
   private static final List<String> ROLES = List.of("primary", "standby");
 
   @Inject private ScopedMetricRegistries registries;
@@ -54,7 +54,7 @@ class ClusterMetrics {
   private final Map<String, GaugeSource> sources = new ConcurrentHashMap<>();
 
   /** The regions that have a gauge. */
-  private final Set<String> regions = ConcurrentHashMap.newKeySet();
+  private final Set<String> registeredRegions = ConcurrentHashMap.newKeySet();
 
   /** What the gauges of a cluster read: its newest view. */
   static final class GaugeSource {
@@ -65,7 +65,7 @@ class ClusterMetrics {
       this.view = view;
     }
 
-    private void update(ClusterView latestView) {
+    private void updateView(ClusterView latestView) {
       view = latestView;
       if (lagGauges != null) {
         latestView.nodes().forEach(lagGauges::update);
@@ -111,7 +111,7 @@ class ClusterMetrics {
         view.name(),
         (_, before) -> {
           if (before != null && before.hasSameSeries(view)) {
-            before.update(view);
+            before.updateView(view);
             return before;
           }
           GaugeSource source = new GaugeSource(view);
@@ -121,10 +121,10 @@ class ClusterMetrics {
           view.nodes().forEach(node -> registerWalRemovalGauges(registry, source, node));
           view.nodes().stream()
               .map(NodeView::region)
-              .filter(regions::add)
+              .filter(registeredRegions::add)
               .forEach(this::registerRegionGauge);
           source.lagGauges = new LagGauges(registry, source);
-          source.update(view);
+          source.updateView(view);
           return source;
         });
   }
@@ -176,7 +176,7 @@ class ClusterMetrics {
             readinessService
                 .latest(it.view.id())
                 .map(readiness -> readinessValue(it.view, readiness, predictions::isReady))
-                .orElse(UNKNOWN));
+                .orElse(UNKNOWN_VALUE));
     gauges.add(
         "failover_cluster_paused",
         "1 while automatic failover is paused",
@@ -218,11 +218,11 @@ class ClusterMetrics {
     gauges.add(
         "failover_node_replication_lag_bytes",
         "Replay lag of the standby in bytes of WAL",
-        now -> now.lagBytes() == null ? UNKNOWN : now.lagBytes());
+        now -> now.lagBytes() == null ? UNKNOWN_VALUE : now.lagBytes());
     gauges.add(
         "failover_node_wal_bytes_per_second",
         "WAL that the primary wrote per second during the last minute",
-        now -> now.walBytesPerSecond() == null ? UNKNOWN : now.walBytesPerSecond());
+        now -> now.walBytesPerSecond() == null ? UNKNOWN_VALUE : now.walBytesPerSecond());
     gauges.add(
         "failover_node_probe_seconds",
         "Round-trip time of the last probe",
@@ -235,14 +235,14 @@ class ClusterMetrics {
     gauges.add(
         "failover_node_wal_removal_seconds",
         "Time until the standby can lose the WAL it needs",
-        _ -> walRemoval(cluster.view, node, WalRemovalForecast::remainingMs) / 1e3);
+        _ -> walRemovalValue(cluster.view, node, WalRemovalForecast::remainingMs) / 1e3);
     gauges.add(
         "failover_node_wal_remaining_bytes",
         "How much further the standby may fall behind before it can lose WAL",
-        _ -> walRemoval(cluster.view, node, WalRemovalForecast::remainingBytes));
+        _ -> walRemovalValue(cluster.view, node, WalRemovalForecast::remainingBytes));
   }
 
-  private double walRemoval(
+  private double walRemovalValue(
       ClusterView view, NodeView node, Function<WalRemovalForecast, @Nullable Long> value) {
     Readiness readiness = readinessService.latest(view.id()).orElse(null);
     return WalRemovalForecast.of(view, readiness, time.now()).stream()
@@ -250,14 +250,14 @@ class ClusterMetrics {
         .findFirst()
         .map(value)
         .map(Long::doubleValue)
-        .orElse(UNKNOWN);
+        .orElse(UNKNOWN_VALUE);
   }
 
   /** Readiness does not apply to a monitor-only or standby cluster. */
   static Double readinessValue(
       ClusterView view, Readiness readiness, Predicate<ClusterId> verdictIsReady) {
     return readiness.watchedOnly() || view.diagnosis().kind() == Diagnosis.Kind.FOLLOWING
-        ? UNKNOWN
+        ? UNKNOWN_VALUE
         : toGaugeValue(verdictIsReady.test(view.id()));
   }
 
@@ -266,6 +266,6 @@ class ClusterMetrics {
   }
 
   static double seconds(@Nullable Duration duration) {
-    return duration == null ? UNKNOWN : duration.toNanos() / 1e9;
+    return duration == null ? UNKNOWN_VALUE : duration.toNanos() / 1e9;
   }
 }

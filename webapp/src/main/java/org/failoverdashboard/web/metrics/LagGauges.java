@@ -47,9 +47,9 @@ final class LagGauges {
 
   void update(NodeView node) {
     LagCause cause = node.lagAnalysis() == null ? null : node.lagAnalysis().cause();
-    LagCause before =
+    LagCause previousCause =
         cause == null ? exportedCauses.remove(node.id()) : exportedCauses.put(node.id(), cause);
-    if (cause == before) {
+    if (cause == previousCause) {
       return;
     }
     Set<String> obsoleteMetrics = cause == null ? METRIC_NAMES : Set.of(CAUSE_METRIC);
@@ -63,7 +63,7 @@ final class LagGauges {
           _ -> 1,
           new Tag("cause", Metrics.label(cause)));
     }
-    if (before == null) {
+    if (previousCause == null) {
       STAGES.forEach((stage, bytes) ->
           gauges.add(
               STAGE_METRIC,

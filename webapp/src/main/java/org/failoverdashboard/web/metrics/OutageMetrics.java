@@ -50,10 +50,10 @@ class OutageMetrics {
   @Inject private MetricRegistry registry;
   @Inject private Time time;
   private volatile Instant startedAt = Instant.MAX;
-  private final Map<Case, Timer> outages = new ConcurrentHashMap<>();
+  private final Map<Case, Timer> outageTimers = new ConcurrentHashMap<>();
 
   /** Cached, because each registry lookup scans all series of the metric. */
-  private final Map<Series, Counter> counters = new ConcurrentHashMap<>();
+  private final Map<Series, Counter> incidentCounters = new ConcurrentHashMap<>();
 
   private final Set<Counted> counted =
       Collections.newSetFromMap(
@@ -75,7 +75,7 @@ class OutageMetrics {
     startedAt = time.now();
     for (Incident.Kind kind : Incident.Kind.values()) {
       for (Outcome outcome : Outcome.values()) {
-        outages.put(new Case(kind, outcome), outageTimer(kind, outcome));
+        outageTimers.put(new Case(kind, outcome), outageTimer(kind, outcome));
       }
     }
   }
@@ -87,7 +87,7 @@ class OutageMetrics {
     }
     outcome(incident)
         .filter(outcome -> counted.add(new Counted(incident.id(), outcome)))
-        .ifPresent(outcome -> count(incident, outcome));
+        .ifPresent(outcome -> countIncident(incident, outcome));
   }
 
   static Optional<Outcome> outcome(Incident incident) {
@@ -108,10 +108,10 @@ class OutageMetrics {
         new Tag("outcome", Metrics.label(outcome)));
   }
 
-  private void count(Incident incident, Outcome outcome) {
-    Objects.requireNonNull(outages.get(new Case(incident.kind(), outcome)))
+  private void countIncident(Incident incident, Outcome outcome) {
+    Objects.requireNonNull(outageTimers.get(new Case(incident.kind(), outcome)))
         .update(outageDuration(incident));
-    counters
+    incidentCounters
         .computeIfAbsent(new Series(incident.cluster(), incident.kind(), outcome), this::counter)
         .inc();
   }
@@ -125,8 +125,8 @@ class OutageMetrics {
   }
 
   private static Duration outageDuration(Incident incident) {
-    Long rto = incident.rtoMs();
-    double millis = rto == null ? incident.phases().getLast().elapsedMs() : rto;
-    return Duration.ofNanos(Math.round(millis * 1e6));
+    Long rtoMs = incident.rtoMs();
+    double outageMillis = rtoMs == null ? incident.phases().getLast().elapsedMs() : rtoMs;
+    return Duration.ofNanos(Math.round(outageMillis * 1e6));
   }
 }

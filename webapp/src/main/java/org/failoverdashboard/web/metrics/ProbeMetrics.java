@@ -22,14 +22,14 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 @SingletonBean
 public class ProbeMetrics {
   private final Map<NodeId, Long> lastCountedNanos = new ConcurrentHashMap<>();
-  private final Map<FailureKind, Counter> failures = new EnumMap<>(FailureKind.class);
+  private final Map<FailureKind, Counter> failureCounters = new EnumMap<>(FailureKind.class);
   private final Timer roundTripTimer;
 
   @Inject
   public ProbeMetrics(MetricRegistry registry) {
     // Each kind once: a registry looks through all it has whenever it is asked for a counter.
     for (FailureKind kind : FailureKind.values()) {
-      failures.put(
+      failureCounters.put(
           kind,
           registry.counter(
               Metrics.metadata("failover_probe_failures_total", "Failed probes"),
@@ -42,23 +42,23 @@ public class ProbeMetrics {
   /** Counts only new observations, because each event contains the whole cluster. */
   void onObserved(@Observes ClusterObserved observed) {
     for (NodeObservations node : observed.observations().nodes()) {
-      Observation latest = node.latest();
-      if (latest != null && isNew(latest)) {
-        count(latest.result());
+      Observation latestObservation = node.latest();
+      if (latestObservation != null && isNew(latestObservation)) {
+        countProbe(latestObservation.result());
       }
     }
   }
 
-  private boolean isNew(Observation latest) {
-    Long before = lastCountedNanos.put(latest.node(), latest.atNanos());
-    return before == null || before != latest.atNanos();
+  private boolean isNew(Observation latestObservation) {
+    Long before = lastCountedNanos.put(latestObservation.node(), latestObservation.atNanos());
+    return before == null || before != latestObservation.atNanos();
   }
 
-  private void count(ProbeResult result) {
+  private void countProbe(ProbeResult result) {
     switch (result) {
       case ProbeResult.Answered(var state) -> roundTripTimer.update(state.roundTrip());
       case ProbeResult.Failed(FailureKind kind, _, _) ->
-          Objects.requireNonNull(failures.get(kind)).inc();
+          Objects.requireNonNull(failureCounters.get(kind)).inc();
     }
   }
 }

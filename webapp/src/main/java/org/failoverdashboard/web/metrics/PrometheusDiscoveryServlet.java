@@ -42,7 +42,7 @@ public class PrometheusDiscoveryServlet extends HttpServlet {
   @Inject private transient Inventory inventory;
   @Inject private transient LiveClusterViews live;
   @Inject private transient Caller caller;
-  @Inject private transient ObjectMapper json;
+  @Inject private transient ObjectMapper jsonMapper;
   @Inject private transient ProblemWriter problems;
 
   /** Some targets and what is to be said of them. */
@@ -62,17 +62,17 @@ public class PrometheusDiscoveryServlet extends HttpServlet {
       return;
     }
     response.setContentType(MediaType.APPLICATION_JSON);
-    response.getOutputStream().write(json.writeValueAsBytes(groups(port.get())));
+    response.getOutputStream().write(jsonMapper.writeValueAsBytes(targetGroups(port.get())));
   }
 
-  private List<Group> groups(int port) {
+  private List<Group> targetGroups(int port) {
     return inventory.clusters().stream()
         .filter(cluster -> caller.visible().sees(cluster.name()))
-        .flatMap(cluster -> cluster.nodes().stream().map(node -> group(cluster, node, port)))
+        .flatMap(cluster -> cluster.nodes().stream().map(node -> targetGroup(cluster, node, port)))
         .toList();
   }
 
-  private Group group(Cluster cluster, Node node, int port) {
+  private Group targetGroup(Cluster cluster, Node node, int port) {
     String role =
         live.cluster(cluster.name()).stream()
             .flatMap(view -> view.nodes().stream())

@@ -12,8 +12,8 @@ import org.eclipse.microprofile.metrics.Timer;
 /** Exports metrics for WebSocket sessions and push latency. */
 @ApplicationScoped
 public class PushMetrics {
-  private final AtomicInteger sessions = new AtomicInteger();
-  private Timer latency;
+  private final AtomicInteger sessionCount = new AtomicInteger();
+  private Timer latencyTimer;
 
   /** For the container's proxy only. */
   @SuppressWarnings("NullAway.Init")
@@ -23,9 +23,9 @@ public class PushMetrics {
   public PushMetrics(MetricRegistry registry) {
     registry.gauge(
         Metrics.metadata("failover_websocket_sessions", "Open WebSocket sessions"),
-        sessions,
+        sessionCount,
         AtomicInteger::get);
-    latency =
+    latencyTimer =
         registry.timer(
             Metadata.builder()
                 .withName("failover_push_latency")
@@ -37,10 +37,10 @@ public class PushMetrics {
   }
 
   public void sessions(int openSessions) {
-    sessions.set(openSessions);
+    sessionCount.set(openSessions);
   }
 
   public void sent(long nanos) {
-    latency.update(Duration.ofNanos(nanos));
+    latencyTimer.update(Duration.ofNanos(nanos));
   }
 }

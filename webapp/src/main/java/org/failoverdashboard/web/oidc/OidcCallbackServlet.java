@@ -40,11 +40,11 @@ public class OidcCallbackServlet extends HttpServlet {
   static final String PATH = "/oidc/callback";
 
   private static final long serialVersionUID = 1;
-  private static final int MAX_CONCURRENT = 12;
+  private static final int MAX_CONCURRENT_CALLBACKS = 12;
   private static final int MAX_CONCURRENT_PER_ADDRESS = 6;
 
   private final transient ConcurrencyLimiter concurrencyLimiter =
-      new ConcurrencyLimiter(MAX_CONCURRENT, MAX_CONCURRENT_PER_ADDRESS);
+      new ConcurrencyLimiter(MAX_CONCURRENT_CALLBACKS, MAX_CONCURRENT_PER_ADDRESS);
 
   @Inject private transient OidcConfiguration oidcConfiguration;
   @Inject private transient SecretCipher secretCipher;
@@ -63,9 +63,9 @@ public class OidcCallbackServlet extends HttpServlet {
       return;
     }
     try {
-      String next = handleCallback(client.get(), request, response);
-      String to = next.isEmpty() ? request.getContextPath() + "/" : next;
-      PlainPage.refreshTo(to, "You are signed in. Continue", request, response);
+      String nextPath = handleCallback(client.get(), request, response);
+      String redirectPath = nextPath.isEmpty() ? request.getContextPath() + "/" : nextPath;
+      PlainPage.refreshTo(redirectPath, "You are signed in. Continue", request, response);
     } catch (SignInRefusedException refused) {
       failureReporter.reportAndRedirect(
           refused, client.get().settings().issuer(), request, response);
@@ -75,8 +75,8 @@ public class OidcCallbackServlet extends HttpServlet {
   private String handleCallback(
       OidcClient oidcClient, HttpServletRequest request, HttpServletResponse response)
       throws SignInRefusedException {
-    String address = request.getRemoteAddr();
-    if (!concurrencyLimiter.tryAcquire(address)) {
+    String clientAddress = request.getRemoteAddr();
+    if (!concurrencyLimiter.tryAcquire(clientAddress)) {
       throw new SignInRefusedException(SignInRefusal.BUSY, "too many concurrent sign-ins");
     }
     try {
@@ -91,7 +91,7 @@ public class OidcCallbackServlet extends HttpServlet {
       }
       throw failure;
     } finally {
-      concurrencyLimiter.release(address);
+      concurrencyLimiter.release(clientAddress);
     }
   }
 

@@ -29,14 +29,14 @@ record OidcClaimMapper(OidcSettings settings) {
     Map<String, Object> claimMap = claims.toJSONObject();
     String issuer = claims.getIssuer().getValue();
     String subject = claims.getSubject().getValue();
-    String name = username(claimMap);
+    String username = username(claimMap);
     List<String> groups = toStrings(findClaim(claimMap, settings.groups()).orElse(null));
     List<RoleGrant> grants = settings.roles().grants(groups);
     if (groups.isEmpty() && hasGroupsOverage(claimMap)) {
       throw new SignInRefusedException(
           SignInRefusal.TOO_MANY_GROUPS,
           "The identity provider omitted the groups because there are too many",
-          name);
+          username);
     }
     if (grants.isEmpty()) {
       throw new SignInRefusedException(
@@ -44,9 +44,9 @@ record OidcClaimMapper(OidcSettings settings) {
           groups.isEmpty()
               ? "The claim " + settings.groups() + " names no group"
               : "None of the " + groups.size() + " groups is mapped to a role",
-          name);
+          username);
     }
-    return new ExternalUser(issuer, subject, name, grants);
+    return new ExternalUser(issuer, subject, username, grants);
   }
 
   /** Returns whether the claims include the name and the groups. */
@@ -71,8 +71,8 @@ record OidcClaimMapper(OidcSettings settings) {
    */
   private String username(Map<String, Object> claimMap) throws SignInRefusedException {
     Object claimValue = findClaim(claimMap, settings.name()).orElse(null);
-    String name = claimValue instanceof String text ? ExternalUserRules.name(text) : "";
-    if (name.isEmpty()) {
+    String username = claimValue instanceof String text ? ExternalUserRules.name(text) : "";
+    if (username.isEmpty()) {
       throw new SignInRefusedException(
           SignInRefusal.NO_NAME,
           "The claim "
@@ -80,7 +80,7 @@ record OidcClaimMapper(OidcSettings settings) {
               + " contains no valid username: "
               + describeInvalidName(claimValue));
     }
-    return name + "~" + settings.label();
+    return username + "~" + settings.label();
   }
 
   private static String describeInvalidName(@Nullable Object claimValue) {
@@ -92,12 +92,12 @@ record OidcClaimMapper(OidcSettings settings) {
   /** Finds a claim by its full name or as a nested path: {@code realm_access.roles}. */
   private static Optional<Object> findClaim(Map<?, ?> claimMap, String claim) {
     Object exactValue = claimMap.get(claim);
-    int dot = claim.indexOf('.');
-    if (exactValue != null || dot < 0) {
+    int dotIndex = claim.indexOf('.');
+    if (exactValue != null || dotIndex < 0) {
       return Optional.ofNullable(exactValue);
     }
-    return claimMap.get(claim.substring(0, dot)) instanceof Map<?, ?> nested
-        ? findClaim(nested, claim.substring(dot + 1))
+    return claimMap.get(claim.substring(0, dotIndex)) instanceof Map<?, ?> nestedClaims
+        ? findClaim(nestedClaims, claim.substring(dotIndex + 1))
         : Optional.empty();
   }
 

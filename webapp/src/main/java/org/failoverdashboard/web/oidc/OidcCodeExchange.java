@@ -66,13 +66,13 @@ final class OidcCodeExchange {
       OidcProvider provider, AuthorizationCode code, OidcLoginState oidcLoginState, URI redirectUri)
       throws SignInRefusedException {
     OIDCTokens tokens = requestTokens(provider, code, oidcLoginState, redirectUri).getOIDCTokens();
-    JWT token = tokens.getIDToken();
+    JWT idToken = tokens.getIDToken();
     try {
       IDTokenClaimsSet claims =
-          provider.idTokenValidator().validate(token, new Nonce(oidcLoginState.nonce()));
+          provider.idTokenValidator().validate(idToken, new Nonce(oidcLoginState.nonce()));
       URI userInfoUri = provider.metadata().getUserInfoEndpointURI();
       String userInfoProblem = addUserInfoClaims(claims, userInfoUri, tokens.getAccessToken());
-      return new VerifiedIdToken(claims, token.getParsedString(), userInfoProblem);
+      return new VerifiedIdToken(claims, idToken.getParsedString(), userInfoProblem);
     } catch (BadJOSEException | JOSEException invalidToken) {
       throw new SignInRefusedException(
           SignInRefusal.INVALID,
@@ -123,7 +123,7 @@ final class OidcCodeExchange {
       throws SignInRefusedException {
     var grant =
         new AuthorizationCodeGrant(code, redirectUri, new CodeVerifier(oidcLoginState.verifier()));
-    TokenResponse response = send(buildTokenRequest(provider, grant));
+    TokenResponse response = sendTokenRequest(buildTokenRequest(provider, grant));
     if (response.indicatesSuccess()) {
       return (OIDCTokenResponse) response.toSuccessResponse();
     }
@@ -133,7 +133,7 @@ final class OidcCodeExchange {
             + safeErrorCode(response.toErrorResponse().getErrorObject()));
   }
 
-  private TokenResponse send(TokenRequest request) throws SignInRefusedException {
+  private TokenResponse sendTokenRequest(TokenRequest request) throws SignInRefusedException {
     try {
       return OIDCTokenResponseParser.parse(http.send(request.toHTTPRequest()));
     } catch (IOException unavailable) {
@@ -148,13 +148,13 @@ final class OidcCodeExchange {
   }
 
   private TokenRequest buildTokenRequest(OidcProvider provider, AuthorizationCodeGrant grant) {
-    URI endpoint = provider.metadata().getTokenEndpointURI();
+    URI tokenEndpoint = provider.metadata().getTokenEndpointURI();
     ClientID client = new ClientID(settings.client());
     return settings
         .secret()
         .map(secret ->
-            new TokenRequest(endpoint, clientAuthentication(provider, client, secret), grant))
-        .orElseGet(() -> new TokenRequest(endpoint, client, grant));
+            new TokenRequest(tokenEndpoint, clientAuthentication(provider, client, secret), grant))
+        .orElseGet(() -> new TokenRequest(tokenEndpoint, client, grant));
   }
 
   /**
@@ -164,19 +164,19 @@ final class OidcCodeExchange {
       OidcProvider provider, ClientID client, String secret) {
     List<ClientAuthenticationMethod> supportedMethods =
         provider.metadata().getTokenEndpointAuthMethods();
-    boolean usePost =
+    boolean useSecretPost =
         supportedMethods != null
             && !supportedMethods.contains(ClientAuthenticationMethod.CLIENT_SECRET_BASIC)
             && supportedMethods.contains(ClientAuthenticationMethod.CLIENT_SECRET_POST);
     Secret clientSecret = new Secret(secret);
-    return usePost
+    return useSecretPost
         ? new ClientSecretPost(client, clientSecret)
         : new ClientSecretBasic(client, clientSecret);
   }
 
   /** The error code is untrusted, so it is kept only if it has the standard format. */
   static String safeErrorCode(ErrorObject error) {
-    String code = String.valueOf(error.getCode());
-    return code.matches("[a-z_]{1,40}") ? code : "an unknown error";
+    String errorCode = String.valueOf(error.getCode());
+    return errorCode.matches("[a-z_]{1,40}") ? errorCode : "an unknown error";
   }
 }

@@ -73,7 +73,7 @@ public class OidcConfiguration {
   void loadSettings() {
     SettingsReader.Read read = SettingsReader.read(settingValues::lookup);
     List<String> errors = new ArrayList<>(read.wrong());
-    read.settings().ifPresent(settings -> prepare(settings, errors));
+    read.settings().ifPresent(settings -> configureClient(settings, errors));
     misconfigured = !errors.isEmpty();
     errors.forEach(
         error -> LOG.log(System.Logger.Level.ERROR, "OIDC sign-in is disabled: " + error));
@@ -85,7 +85,7 @@ public class OidcConfiguration {
     }
   }
 
-  private void prepare(OidcSettings settings, List<String> errors) {
+  private void configureClient(OidcSettings settings, List<String> errors) {
     try {
       OidcHttpClient http = OidcHttpClient.withTrustedCa(settings.authorities());
       oidcClient =

@@ -17,7 +17,7 @@ import org.failoverdashboard.web.sso.TlsSocketFactories;
 final class OidcHttpClient {
   private static final int CONNECT_TIMEOUT_MS = 3_000;
   private static final int READ_TIMEOUT_MS = 5_000;
-  private static final int MAX_BYTES = 1 << 20;
+  private static final int MAX_RESPONSE_BYTES = 1 << 20;
   private static final int TOO_MANY_REQUESTS = 429;
 
   private final SSLSocketFactory sockets;
@@ -33,7 +33,7 @@ final class OidcHttpClient {
   /** Returns a retriever for provider resources such as the key set. */
   ResourceRetriever retriever() {
     return new DefaultResourceRetriever(
-        CONNECT_TIMEOUT_MS, READ_TIMEOUT_MS, MAX_BYTES, true, sockets);
+        CONNECT_TIMEOUT_MS, READ_TIMEOUT_MS, MAX_RESPONSE_BYTES, true, sockets);
   }
 
   /**
@@ -59,8 +59,8 @@ final class OidcHttpClient {
     HTTPResponse response = send(request);
     try {
       response.ensureStatusCode(HTTPResponse.SC_OK);
-    } catch (ParseException other) {
-      throw new IOException("the server returned status " + response.getStatusCode(), other);
+    } catch (ParseException parseFailure) {
+      throw new IOException("the server returned status " + response.getStatusCode(), parseFailure);
     }
     return String.valueOf(response.getBody());
   }

@@ -123,11 +123,11 @@ record OidcLoginState(String state, String nonce, String verifier, String next, 
   /** Rejects a response from another provider (RFC 9207). */
   private static void verifyIssuer(OidcProvider provider, @Nullable Issuer issuer)
       throws SignInRefusedException {
-    boolean right =
+    boolean issuerMatches =
         issuer == null
             ? !provider.metadata().supportsAuthorizationResponseIssuerParam()
             : issuer.equals(provider.metadata().getIssuer());
-    if (!right) {
+    if (!issuerMatches) {
       throw new SignInRefusedException(
           SignInRefusal.INVALID, "The response has a missing or unexpected issuer");
     }
@@ -136,8 +136,8 @@ record OidcLoginState(String state, String nonce, String verifier, String next, 
   /** Stores this state in an encrypted and authenticated cookie. */
   void store(SecretCipher secretCipher, HttpServletRequest request, HttpServletResponse response) {
     byte[] ciphertext = secretCipher.encrypt(ENCRYPTION_CONTEXT, JSON.valueToTree(this).toString());
-    String text = Base64.getUrlEncoder().withoutPadding().encodeToString(ciphertext);
-    response.addCookie(cookie(text, (int) LIFETIME.toSeconds(), request));
+    String cookieValue = Base64.getUrlEncoder().withoutPadding().encodeToString(ciphertext);
+    response.addCookie(buildCookie(cookieValue, (int) LIFETIME.toSeconds(), request));
   }
 
   /** Reads the state from the cookie and removes the cookie. */
@@ -147,7 +147,7 @@ record OidcLoginState(String state, String nonce, String verifier, String next, 
     if (cookies == null) {
       return Optional.empty();
     }
-    response.addCookie(cookie("", 0, request));
+    response.addCookie(buildCookie("", 0, request));
     return Stream.of(cookies)
         .filter(cookie -> cookie.getName().equals(COOKIE_NAME))
         .findFirst()
@@ -171,7 +171,7 @@ record OidcLoginState(String state, String nonce, String verifier, String next, 
    * The cookie is {@code Lax}, unlike session cookies, because the callback comes from another
    * site. It is limited to {@code /oidc} and to the sign-in's lifetime.
    */
-  private static Cookie cookie(String value, int seconds, HttpServletRequest request) {
+  private static Cookie buildCookie(String value, int seconds, HttpServletRequest request) {
     Cookie cookie = new Cookie(COOKIE_NAME, value);
     cookie.setHttpOnly(true);
     cookie.setSecure(request.isSecure());

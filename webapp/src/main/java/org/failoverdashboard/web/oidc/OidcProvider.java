@@ -55,9 +55,9 @@ final class OidcProvider {
   static OidcProvider discover(OidcSettings settings, OidcHttpClient http) throws IOException {
     String discoveryUrl = settings.issuer().replaceFirst("/$", "") + DISCOVERY_PATH;
     try {
-      String document =
+      String discoveryDocument =
           http.read(new HTTPRequest(HTTPRequest.Method.GET, URI.create(discoveryUrl)));
-      OIDCProviderMetadata metadata = OIDCProviderMetadata.parse(document);
+      OIDCProviderMetadata metadata = OIDCProviderMetadata.parse(discoveryDocument);
       if (!metadata.getIssuer().getValue().equals(settings.issuer())) {
         throw new IOException(
             "the reported issuer is "
@@ -89,17 +89,17 @@ final class OidcProvider {
   }
 
   private static Set<JWSAlgorithm> algorithms(OIDCProviderMetadata metadata) throws IOException {
-    var advertised =
+    var advertisedAlgorithms =
         Objects.requireNonNullElse(
             metadata.getIDTokenJWSAlgs(), List.<JWSAlgorithm>of(JWSAlgorithm.RS256));
-    Set<JWSAlgorithm> accepted = new LinkedHashSet<>(advertised);
-    accepted.retainAll(ALLOWED_ALGORITHMS);
-    if (accepted.isEmpty()) {
+    Set<JWSAlgorithm> acceptedAlgorithms = new LinkedHashSet<>(advertisedAlgorithms);
+    acceptedAlgorithms.retainAll(ALLOWED_ALGORITHMS);
+    if (acceptedAlgorithms.isEmpty()) {
       throw new IOException(
           "the provider offers no supported signature algorithm, such as RS256, PS256,"
               + " ES256 or EdDSA");
     }
-    return accepted;
+    return acceptedAlgorithms;
   }
 
   OIDCProviderMetadata metadata() {
@@ -160,9 +160,9 @@ final class OidcProvider {
       if (cached != null && isBefore(cached.askAgainNanos())) {
         return cached.provider();
       }
-      Failed before = failed;
-      if (before != null && isBefore(before.askAgainNanos())) {
-        throw new IOException(before.reason().getMessage(), before.reason());
+      Failed lastFailure = failed;
+      if (lastFailure != null && isBefore(lastFailure.askAgainNanos())) {
+        throw new IOException(lastFailure.reason().getMessage(), lastFailure.reason());
       }
       try {
         OidcProvider provider = discovery.discover();

@@ -46,7 +46,7 @@ record OidcSettings(
 
   /** Parses the OIDC settings and collects all errors, each with the name of its variable. */
   static final class SettingsReader {
-    private static final String PREFIX = "FAILOVER_OIDC_";
+    private static final String VARIABLE_PREFIX = "FAILOVER_OIDC_";
 
     private final Function<String, Optional<String>> lookup;
     private final IdentityProviderSettings providerSettings;
@@ -65,7 +65,7 @@ record OidcSettings(
 
     private SettingsReader(Function<String, Optional<String>> lookup) {
       this.lookup = lookup;
-      providerSettings = new IdentityProviderSettings(PREFIX, lookup);
+      providerSettings = new IdentityProviderSettings(VARIABLE_PREFIX, lookup);
     }
 
     /**
@@ -84,13 +84,13 @@ record OidcSettings(
     }
 
     private void reportMissingIssuer() {
-      for (String name : List.of("CLIENT_ID", "CLIENT_SECRET", "ROLES")) {
-        if (providerSettings.text(name).isPresent()) {
+      for (String settingName : List.of("CLIENT_ID", "CLIENT_SECRET", "ROLES")) {
+        if (providerSettings.text(settingName).isPresent()) {
           providerSettings.wrong(
               "ISSUER",
               "is missing, but "
-                  + PREFIX
-                  + name
+                  + VARIABLE_PREFIX
+                  + settingName
                   + " is set. Set it to the identity provider's issuer, such as"
                   + " https://sso.example.com/realms/company");
           return;
@@ -136,11 +136,11 @@ record OidcSettings(
         URI uri = URI.create(text);
         String scheme = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
         String host = uri.getHost();
-        boolean secret =
+        boolean secure =
             scheme.equals("https")
                 || (scheme.equals("http")
                     && IdentityProviderSettings.LOOPBACK_HOSTS.contains(String.valueOf(host)));
-        return host != null && secret ? Optional.of(uri) : Optional.empty();
+        return host != null && secure ? Optional.of(uri) : Optional.empty();
       } catch (IllegalArgumentException malformed) {
         return Optional.empty();
       }

@@ -31,10 +31,10 @@ public class OidcSignInServlet extends HttpServlet {
       response.sendError(HttpServletResponse.SC_NOT_FOUND);
       return;
     }
-    String next = PageType.localPathOr(request.getParameter("next"), "");
+    String nextPath = PageType.localPathOr(request.getParameter("next"), "");
     boolean switchAccount = request.getParameter("another") != null;
     try {
-      OidcLoginState oidcLoginState = OidcLoginState.create(next, time.now());
+      OidcLoginState oidcLoginState = OidcLoginState.create(nextPath, time.now());
       URI redirectUri = client.get().publicUrl(OidcCallbackServlet.PATH, request);
       URI to = oidcLoginState.authorizationUri(client.get(), redirectUri, switchAccount);
       oidcLoginState.store(secretCipher, request, response);

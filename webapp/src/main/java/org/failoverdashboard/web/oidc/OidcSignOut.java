@@ -40,13 +40,13 @@ public class OidcSignOut {
    * non-OIDC session or while the provider is unavailable.
    */
   public Optional<URI> logoutUri(HttpServletRequest request) {
-    Optional<String> token =
+    Optional<String> idToken =
         RequestIdentity.in(request).map(Identity::session).flatMap(sessionService::idToken);
-    return token.isEmpty()
+    return idToken.isEmpty()
         ? Optional.empty()
         : oidcConfiguration
             .client()
-            .flatMap(oidcClient -> logoutUri(oidcClient, token.get(), request));
+            .flatMap(oidcClient -> logoutUri(oidcClient, idToken.get(), request));
   }
 
   private static Optional<URI> logoutUri(

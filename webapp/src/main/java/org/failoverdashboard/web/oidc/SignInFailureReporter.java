@@ -95,14 +95,14 @@ public class SignInFailureReporter {
               "Sign-in with the identity provider failed: " + refused.detail());
       case INVALID -> {
         LOG.log(System.Logger.Level.WARNING, refused.detail());
-        record(refused, issuer, address);
+        recordRefusal(refused, issuer, address);
       }
       case STALE, DENIED, NO_ROLE, TOO_MANY_GROUPS, NO_NAME, NAME_TAKEN, PASSWORD_OVER, DISABLED ->
-          record(refused, issuer, address);
+          recordRefusal(refused, issuer, address);
     }
   }
 
-  private void record(SignInRefusedException refused, String issuer, String address) {
+  private void recordRefusal(SignInRefusedException refused, String issuer, String address) {
     if (!rateLimiter().allows(address)) {
       return;
     }

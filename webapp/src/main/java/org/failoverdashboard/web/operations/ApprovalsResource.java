@@ -94,7 +94,7 @@ public class ApprovalsResource {
   @APIResponse(responseCode = "200", description = "The operation and the current decision")
   public ApprovalItem assess(@PathParam("id") String id) {
     return ApprovalItem.from(
-        approvalService.assess(requireOperable(id, "review"), identity().name()));
+        approvalService.assess(requireOperable(id, "review"), callerIdentity().name()));
   }
 
   @POST
@@ -108,12 +108,12 @@ public class ApprovalsResource {
   @APIResponse(responseCode = "204", description = "Approved; the operation starts within a minute")
   @APIResponse(responseCode = "409", ref = "Problem")
   public void approve(@PathParam("id") String id, @Nullable ApprovalForm form) {
-    UUID operation = requireOperable(id, "approve");
-    if (!identity().isPerson()) {
+    UUID operationId = requireOperable(id, "approve");
+    if (!callerIdentity().isPerson()) {
       throw new ForbiddenException("An API key cannot approve an operation. Sign in as a user.");
     }
     ApprovalForm approval = RequestBodies.require(form, "at least a reason");
-    approvalService.approve(operation, caller.actor(), approval.bytesAtRisk(), approval.reason());
+    approvalService.approve(operationId, caller.actor(), approval.bytesAtRisk(), approval.reason());
   }
 
   @POST
@@ -130,23 +130,23 @@ public class ApprovalsResource {
 
   /** Checks that the caller may operate the operation's cluster, which the URL does not name. */
   private UUID requireOperable(String id, String verb) {
-    UUID operation = PathIds.uuid("id", "an operation's", id);
+    UUID operationId = PathIds.uuid("id", "an operation's", id);
     String cluster =
         operationService
-            .operation(operation)
+            .operation(operationId)
             .map(org.failoverdashboard.failover.api.Operation::cluster)
             .filter(caller.visible()::sees)
             .orElseThrow(() -> new NotFoundException("There is no operation " + id + "."));
     if (!caller.operableClusters().sees(cluster)) {
       String action = verb + " an operation on " + cluster;
       authorizer.recordDenial(
-          caller.actor(), action, cluster, identity().name() + " may not " + action);
+          caller.actor(), action, cluster, callerIdentity().name() + " may not " + action);
       throw new ForbiddenException("Your roles do not allow this on " + cluster + ".");
     }
-    return operation;
+    return operationId;
   }
 
-  private Identity identity() {
+  private Identity callerIdentity() {
     return caller.identity().orElseThrow();
   }
 }

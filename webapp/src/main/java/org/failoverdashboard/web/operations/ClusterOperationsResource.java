@@ -47,7 +47,7 @@ public class ClusterOperationsResource {
    */
   public record OperationItem(URI link, org.failoverdashboard.failover.api.Operation operation) {}
 
-  private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+  private static final String IDEMPOTENCY_HEADER = "Idempotency-Key";
   private static final String IDEMPOTENCY_KEY_DESCRIPTION =
       "Up to 200 characters. Repeating a request with the same key does not create a"
           + " second operation";
@@ -73,10 +73,10 @@ public class ClusterOperationsResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response switchover(
       @PathParam("name") String name,
-      @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_KEY)
+      @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_HEADER)
           @Nullable String key,
       OperationForm form) {
-    return submit(name, Kind.SWITCHOVER, key, form);
+    return submitOperation(name, Kind.SWITCHOVER, key, form);
   }
 
   @POST
@@ -94,10 +94,10 @@ public class ClusterOperationsResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response failover(
       @PathParam("name") String name,
-      @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_KEY)
+      @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_HEADER)
           @Nullable String key,
       OperationForm form) {
-    return submit(name, Kind.FAILOVER, key, form);
+    return submitOperation(name, Kind.FAILOVER, key, form);
   }
 
   @POST
@@ -115,12 +115,12 @@ public class ClusterOperationsResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response drill(
       @PathParam("name") String name,
-      @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_KEY)
+      @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_HEADER)
           @Nullable String key,
       @Nullable OperationForm form) {
     return form != null && form.fault() != null
         ? startFaultDrill(name, key, form)
-        : submit(name, Kind.DRILL, key, form);
+        : submitOperation(name, Kind.DRILL, key, form);
   }
 
   @POST
@@ -136,10 +136,10 @@ public class ClusterOperationsResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response adopt(
       @PathParam("name") String name,
-      @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_KEY)
+      @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_HEADER)
           @Nullable String key,
       OperationForm form) {
-    return submit(name, Kind.ADOPT, key, form);
+    return submitOperation(name, Kind.ADOPT, key, form);
   }
 
   @POST
@@ -155,10 +155,10 @@ public class ClusterOperationsResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response commitAlone(
       @PathParam("name") String name,
-      @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_KEY)
+      @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_HEADER)
           @Nullable String key,
       OperationForm form) {
-    return submit(name, Kind.COMMIT_ALONE, key, form);
+    return submitOperation(name, Kind.COMMIT_ALONE, key, form);
   }
 
   private Response startFaultDrill(String name, @Nullable String key, OperationForm form) {
@@ -180,7 +180,7 @@ public class ClusterOperationsResource {
     }
   }
 
-  private Response submit(
+  private Response submitOperation(
       String name, Kind kind, @Nullable String key, @Nullable OperationForm form) {
     OperationService.Request request = OperationRequestParser.parse(name, kind, form);
     requireTarget(name, request.target());
@@ -188,15 +188,15 @@ public class ClusterOperationsResource {
     if (OperationRequestParser.isDryRun(form)) {
       return Response.ok(DecisionItem.of(operationService.dryRun(request, actor))).build();
     }
-    UUID id =
+    UUID operationId =
         operationService.submit(
             request,
             actor,
             principalChain.names(),
             OperationRequestParser.parseIdempotencyKey(key));
-    URI location = uri.getBaseUriBuilder().path("operations").path(id.toString()).build();
+    URI location = uri.getBaseUriBuilder().path("operations").path(operationId.toString()).build();
     return Response.accepted(
-            new OperationItem(location, operationService.operation(id).orElseThrow()))
+            new OperationItem(location, operationService.operation(operationId).orElseThrow()))
         .location(location)
         .build();
   }

@@ -66,7 +66,7 @@ public record FailureCoverage(
         incidents.stream().filter(it -> verified && provesCoverage(it, scope, cluster)).toList();
     Long measuredMs =
         OutageEstimate.of(cluster.name(), obstacle.isEmpty(), evidenceIncidents).durationMs();
-    String condition =
+    String conditionSuffix =
         verified
             ? ""
             : " if Failover Dashboard runs in another region; set FAILOVER_OBSERVER_REGION to confirm that";
@@ -82,7 +82,7 @@ public record FailureCoverage(
         obstacle.orElseGet(() ->
             prediction.decision().bestCandidate().map(it -> it.node().name()).orElse("a standby")
                 + " is promoted"
-                + condition),
+                + conditionSuffix),
         describeDataLoss(prediction.decision().loss()),
         obstacle.isPresent()
             ? "until an operator acts"

@@ -34,7 +34,7 @@ public class LabDrillService {
   private static final Duration DRILL_DURATION = Duration.ofSeconds(30);
 
   /** Other faults leave the primary responsive and cause no failover. */
-  private static final Set<String> FAULTS = Set.of("outage", "silence");
+  private static final Set<String> SUPPORTED_FAULTS = Set.of("outage", "silence");
 
   private final Inventory inventory;
   private final FaultSimulationService simulationService;
@@ -63,8 +63,8 @@ public class LabDrillService {
             .cluster(cluster)
             .orElseThrow(
                 () -> new NotInInventoryException("There is no cluster called " + cluster + "."));
-    Node primary = primary(drillCluster);
-    validate(drillCluster, form);
+    Node primary = requirePrimary(drillCluster);
+    validateDrill(drillCluster, form);
     return startSimulation(
         form.fault(), "node:" + drillCluster.name() + "/" + primary.name(), form.reason(), actor);
   }
@@ -120,7 +120,7 @@ public class LabDrillService {
         new SimulationForm(fault, target, null, DRILL_DURATION.toSeconds(), reason), actor);
   }
 
-  private static Node primary(Cluster drillCluster) {
+  private static Node requirePrimary(Cluster drillCluster) {
     return Optional.ofNullable(drillCluster.primary())
         .flatMap(drillCluster::node)
         .orElseThrow(() ->
@@ -128,7 +128,7 @@ public class LabDrillService {
                 "", drillCluster.name() + " has no primary that could fail."));
   }
 
-  private void validate(Cluster drillCluster, OperationForm form) {
+  private void validateDrill(Cluster drillCluster, OperationForm form) {
     requireFault(form.fault());
     requireLab(drillCluster, _ -> true);
     if (form.target() != null || form.override() != null || OperationRequestParser.isDryRun(form)) {
@@ -152,7 +152,7 @@ public class LabDrillService {
   }
 
   private static void requireFault(@Nullable String fault) {
-    if (!FAULTS.contains(String.valueOf(fault))) {
+    if (!SUPPORTED_FAULTS.contains(String.valueOf(fault))) {
       throw new InvalidInputException("fault", "must be outage or silence, was " + fault);
     }
   }

@@ -84,17 +84,17 @@ public class MaintenanceJobsResource {
       @PathParam("name") String name,
       @HeaderParam("Idempotency-Key") @Nullable String key,
       @Nullable RestartForm form) {
-    RestartForm body = RequestBodies.require(form, "at least a reason");
+    RestartForm restartForm = RequestBodies.require(form, "at least a reason");
     JobRequest request =
         new JobRequest(
             JobKind.RESTART,
-            ReasonValidator.stripped(body.reason()),
-            body.target(),
-            Boolean.TRUE.equals(body.switchBack()),
-            Boolean.TRUE.equals(body.pendingOnly()),
-            Boolean.TRUE.equals(body.inPlace()),
-            OperationRequestParser.parseOverrides(body.override()));
-    return submit(name, request, Boolean.TRUE.equals(body.dryRun()), key);
+            ReasonValidator.stripped(restartForm.reason()),
+            restartForm.target(),
+            Boolean.TRUE.equals(restartForm.switchBack()),
+            Boolean.TRUE.equals(restartForm.pendingOnly()),
+            Boolean.TRUE.equals(restartForm.inPlace()),
+            OperationRequestParser.parseOverrides(restartForm.override()));
+    return submitJob(name, request, Boolean.TRUE.equals(restartForm.dryRun()), key);
   }
 
   @POST
@@ -118,11 +118,11 @@ public class MaintenanceJobsResource {
       @PathParam("node") String node,
       @HeaderParam("Idempotency-Key") @Nullable String key,
       @Nullable RebuildForm form) {
-    RebuildForm body = RequestBodies.require(form, "at least a reason");
-    return submit(
+    RebuildForm rebuildForm = RequestBodies.require(form, "at least a reason");
+    return submitJob(
         cluster,
-        JobRequest.rebuild(node, ReasonValidator.stripped(body.reason())),
-        Boolean.TRUE.equals(body.dryRun()),
+        JobRequest.rebuild(node, ReasonValidator.stripped(rebuildForm.reason())),
+        Boolean.TRUE.equals(rebuildForm.dryRun()),
         key);
   }
 
@@ -195,7 +195,7 @@ public class MaintenanceJobsResource {
     return new VersionList(service.versions(name));
   }
 
-  private Response submit(
+  private Response submitJob(
       String cluster, JobRequest request, boolean dryRun, @Nullable String key) {
     if (dryRun) {
       return Response.ok(service.plan(cluster, request)).build();

@@ -30,9 +30,9 @@ final class OperationRequestParser {
 
   static List<String> parseOverrides(@Nullable List<@Nullable String> input) {
     List<String> overrides = new ArrayList<>();
-    List<@Nullable String> entries = input == null ? List.of() : input;
-    for (int i = 0; i < entries.size(); i++) {
-      String override = entries.get(i);
+    List<@Nullable String> overrideEntries = input == null ? List.of() : input;
+    for (int i = 0; i < overrideEntries.size(); i++) {
+      String override = overrideEntries.get(i);
       if (override == null) {
         throw new InvalidInputException("override[" + i + "]", "must be text, was null");
       }

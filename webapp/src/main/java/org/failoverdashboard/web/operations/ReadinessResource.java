@@ -175,10 +175,10 @@ public class ReadinessResource {
 
   private List<FailureCoverage> coverage(
       Cluster cluster, FailoverVerdict verdict, List<Incident> incidents) {
-    String region =
+    String primaryRegion =
         Optional.ofNullable(cluster.primary()).flatMap(cluster::node).map(Node::region).orElse("");
     RegionComponents components =
-        RegionComponents.of(region, instances.all(), Optional.empty(), Optional.empty());
+        RegionComponents.of(primaryRegion, instances.all(), Optional.empty(), Optional.empty());
     return predictionService.byScope(cluster.id()).entrySet().stream()
         .map(it ->
             FailureCoverage.assess(it.getKey(), it.getValue(), verdict, components, incidents))
@@ -206,12 +206,12 @@ public class ReadinessResource {
                     List.of()))
             .sorted(
                 Comparator.comparing((ReadinessItem item) -> !Boolean.FALSE.equals(item.ready()))
-                    .thenComparing(ReadinessResource::urgency)
+                    .thenComparing(ReadinessResource::urgencyRank)
                     .thenComparing(ReadinessItem::cluster))
             .toList());
   }
 
-  private static int urgency(ReadinessItem item) {
+  private static int urgencyRank(ReadinessItem item) {
     return item.findings().isEmpty()
         ? Finding.Severity.values().length
         : item.findings().getFirst().severity().ordinal();

@@ -91,13 +91,13 @@ public class RegionMoveFinder {
   /** A page holds the newest before an id, and ids have the order of time. */
   private List<Incident> incidentsAround(Incident incident) {
     Instant from = incident.startedAt().minus(CORRELATION_WINDOW);
-    UUID before = new UUID(incident.startedAt().plus(CORRELATION_WINDOW).toEpochMilli() << 16, 0);
+    UUID cursorId = new UUID(incident.startedAt().plus(CORRELATION_WINDOW).toEpochMilli() << 16, 0);
     List<Incident> nearbyIncidents = new ArrayList<>();
     List<Incident> page;
     do {
-      page = incidentService.page(before, EventLog.MAX_PAGE_SIZE);
+      page = incidentService.page(cursorId, EventLog.MAX_PAGE_SIZE);
       nearbyIncidents.addAll(page);
-      before = page.isEmpty() ? before : page.getLast().id();
+      cursorId = page.isEmpty() ? cursorId : page.getLast().id();
     } while (page.size() == EventLog.MAX_PAGE_SIZE && page.getLast().startedAt().isAfter(from));
     return nearbyIncidents;
   }

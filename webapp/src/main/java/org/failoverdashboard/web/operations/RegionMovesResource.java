@@ -66,7 +66,7 @@ public class RegionMovesResource {
       @Nullable Boolean failureDomain,
       @Nullable String fault) {}
 
-  private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+  private static final String IDEMPOTENCY_HEADER = "Idempotency-Key";
   private static final int MAX_INCIDENTS = 200;
 
   @Inject private RegionMoveService moveService;
@@ -97,9 +97,9 @@ public class RegionMovesResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response evacuate(
       @PathParam("code") String code,
-      @HeaderParam(IDEMPOTENCY_KEY) @Nullable String key,
+      @HeaderParam(IDEMPOTENCY_HEADER) @Nullable String key,
       @Nullable MoveForm form) {
-    return submit(RegionMove.Kind.EVACUATE, code, key, form, false);
+    return submitMove(RegionMove.Kind.EVACUATE, code, key, form, false);
   }
 
   @POST
@@ -114,9 +114,9 @@ public class RegionMovesResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response bringHome(
       @PathParam("code") String code,
-      @HeaderParam(IDEMPOTENCY_KEY) @Nullable String key,
+      @HeaderParam(IDEMPOTENCY_HEADER) @Nullable String key,
       @Nullable MoveForm form) {
-    return submit(RegionMove.Kind.RETURN, code, key, form, false);
+    return submitMove(RegionMove.Kind.RETURN, code, key, form, false);
   }
 
   @POST
@@ -132,7 +132,7 @@ public class RegionMovesResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response drill(
       @PathParam("code") String code,
-      @HeaderParam(IDEMPOTENCY_KEY) @Nullable String key,
+      @HeaderParam(IDEMPOTENCY_HEADER) @Nullable String key,
       @Nullable DrillForm form) {
     if (form != null && form.fault() != null) {
       OperationRequestParser.rejectIdempotencyKey(key);
@@ -140,7 +140,7 @@ public class RegionMovesResource {
               SimulationItem.of(labDrillService.startDrill(code, form, caller.actor())))
           .build();
     }
-    return submit(
+    return submitMove(
         RegionMove.Kind.EVACUATE,
         code,
         key,
@@ -148,30 +148,30 @@ public class RegionMovesResource {
         true);
   }
 
-  private Response submit(
+  private Response submitMove(
       RegionMove.Kind kind,
       String code,
       @Nullable String key,
       @Nullable MoveForm form,
       boolean drill) {
-    MoveForm body = RequestBodies.require(form, "at least a reason");
+    MoveForm moveForm = RequestBodies.require(form, "at least a reason");
     RegionMoveService.Request request =
         new RegionMoveService.Request(
-            kind, code, Boolean.TRUE.equals(body.failureDomain()), body.reason(), drill);
-    if (Boolean.TRUE.equals(body.dryRun())) {
+            kind, code, Boolean.TRUE.equals(moveForm.failureDomain()), moveForm.reason(), drill);
+    if (Boolean.TRUE.equals(moveForm.dryRun())) {
       return Response.ok(
               RegionMovePreview.of(
                   moveService.preview(request), incidentService.recent(MAX_INCIDENTS)))
           .build();
     }
-    UUID id =
+    UUID moveId =
         moveService.begin(
             request,
             caller.actor(),
             principalChain.names(),
             OperationRequestParser.parseIdempotencyKey(key));
-    URI location = uri.getBaseUriBuilder().path("moves").path(id.toString()).build();
-    return Response.accepted(requireReport(id)).location(location).build();
+    URI location = uri.getBaseUriBuilder().path("moves").path(moveId.toString()).build();
+    return Response.accepted(requireReport(moveId)).location(location).build();
   }
 
   @GET
@@ -202,7 +202,7 @@ public class RegionMovesResource {
               + " any cluster was not moved.")
   @APIResponse(responseCode = "200", description = "The move with its clusters")
   public RegionMoveReport move(@PathParam("id") String id) {
-    return requireReport(parseId(id));
+    return requireReport(parseMoveId(id));
   }
 
   @POST
@@ -211,8 +211,8 @@ public class RegionMovesResource {
   @APIResponse(responseCode = "200", description = "The paused move")
   @APIResponse(responseCode = "409", ref = "Problem")
   public RegionMoveReport hold(@PathParam("id") String id) {
-    moveService.setPaused(parseId(id), true, caller.actor());
-    return requireReport(parseId(id));
+    moveService.setPaused(parseMoveId(id), true, caller.actor());
+    return requireReport(parseMoveId(id));
   }
 
   @POST
@@ -221,8 +221,8 @@ public class RegionMovesResource {
   @APIResponse(responseCode = "200", description = "The resumed move")
   @APIResponse(responseCode = "409", ref = "Problem")
   public RegionMoveReport goOn(@PathParam("id") String id) {
-    moveService.setPaused(parseId(id), false, caller.actor());
-    return requireReport(parseId(id));
+    moveService.setPaused(parseMoveId(id), false, caller.actor());
+    return requireReport(parseMoveId(id));
   }
 
   @POST
@@ -235,8 +235,8 @@ public class RegionMovesResource {
   @APIResponse(responseCode = "200", description = "The move, ended")
   @APIResponse(responseCode = "409", ref = "Problem")
   public RegionMoveReport end(@PathParam("id") String id) {
-    moveService.end(parseId(id), caller.actor());
-    return requireReport(parseId(id));
+    moveService.end(parseMoveId(id), caller.actor());
+    return requireReport(parseMoveId(id));
   }
 
   @POST
@@ -245,17 +245,17 @@ public class RegionMovesResource {
   @APIResponse(responseCode = "200", description = "The resumed move")
   @APIResponse(responseCode = "409", ref = "Problem")
   public RegionMoveReport tryAgain(@PathParam("id") String id) {
-    moveService.retry(parseId(id), caller.actor());
-    return requireReport(parseId(id));
+    moveService.retry(parseMoveId(id), caller.actor());
+    return requireReport(parseMoveId(id));
   }
 
-  private RegionMoveReport requireReport(UUID id) {
+  private RegionMoveReport requireReport(UUID moveId) {
     return regionMoveFinder
-        .find(id)
-        .orElseThrow(() -> new NotFoundException("There is no move " + id + "."));
+        .find(moveId)
+        .orElseThrow(() -> new NotFoundException("There is no move " + moveId + "."));
   }
 
-  private static UUID parseId(String id) {
+  private static UUID parseMoveId(String id) {
     return PathIds.uuid("id", "a move's", id);
   }
 }

@@ -90,14 +90,14 @@ public class ScheduledSwitchoversResource {
       @PathParam("name") String name,
       @HeaderParam("Idempotency-Key") @Nullable String key,
       @Nullable AppointmentForm form) {
-    AppointmentForm body = RequestBodies.require(form, "at least at and reason");
+    AppointmentForm scheduleForm = RequestBodies.require(form, "at least at and reason");
     SwitchoverScheduler.Request request =
         new SwitchoverScheduler.Request(
             name,
-            body.target(),
-            parseStartTime(body.at()),
-            parseWindow(body.windowMinutes()),
-            body.reason());
+            scheduleForm.target(),
+            parseStartTime(scheduleForm.at()),
+            parseWindow(scheduleForm.windowMinutes()),
+            scheduleForm.reason());
     UUID id =
         switchoverScheduler.schedule(
             request,

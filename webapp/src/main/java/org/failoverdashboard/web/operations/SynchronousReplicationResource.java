@@ -107,7 +107,7 @@ public class SynchronousReplicationResource {
             .flatMap(desiredCluster::node)
             .map(desiredCluster::eligibleStandbys)
             .orElse(List.of());
-    Double latency =
+    Double latencyMs =
         views.cluster(name).stream()
             .flatMap(view -> view.nodes().stream())
             .filter(node -> standbys.contains(node.name()))
@@ -121,23 +121,23 @@ public class SynchronousReplicationResource {
         policy.synchronousGoal().word(),
         policy.onNoStandby().word(),
         standbys,
-        latency,
-        summary(policy, standbys, latency));
+        latencyMs,
+        summary(policy, standbys, latencyMs));
   }
 
-  private static String summary(Policy policy, List<String> standbys, @Nullable Double latency) {
+  private static String summary(Policy policy, List<String> standbys, @Nullable Double latencyMs) {
     if (standbys.isEmpty()) {
       return "The cluster has no standby that could confirm commits.";
     }
     return "With synchronous replication, commits wait for %s. %s If no such standby is available, %s."
         .formatted(
             String.join(" or ", standbys),
-            latency == null
+            latencyMs == null
                 ? "The added latency is unknown, because no recent write was replicated."
                 : String.format(
                     Locale.ROOT,
                     "Each takes about %.1f ms longer, plus a disk flush on the standby.",
-                    latency),
+                    latencyMs),
             policy.continuesWithoutStandby()
                 ? "commits continue and an alert fires"
                 : "commits block");
@@ -187,18 +187,18 @@ public class SynchronousReplicationResource {
         .ifPresent(reason -> {
           throw new InventoryConflictException("", reason);
         });
-    String names = replicationService.enable(name, choice, caller.actor());
-    awaitConfirmation(name, names);
+    String standbyNames = replicationService.enable(name, choice, caller.actor());
+    awaitConfirmation(name, standbyNames);
     Policy policy = requireCluster(name).policy();
-    return new Waiting(names, policy.synchronousGoal().word(), policy.onNoStandby().word());
+    return new Waiting(standbyNames, policy.synchronousGoal().word(), policy.onNoStandby().word());
   }
 
   /**
    * A lossless failover is possible only after the confirmation. Readiness reports a longer delay.
    */
   private void awaitConfirmation(String name, String names) throws InterruptedException {
-    long deadline = time.nanoTime() + CONFIRMATION_TIMEOUT.toNanos();
-    while (time.nanoTime() - deadline < 0 && !requireCluster(name).paused()) {
+    long deadlineNanos = time.nanoTime() + CONFIRMATION_TIMEOUT.toNanos();
+    while (time.nanoTime() - deadlineNanos < 0 && !requireCluster(name).paused()) {
       SynchronousQuorum quorum = requireCluster(name).quorum();
       if (quorum != null
           && quorum.settled()

@@ -37,10 +37,10 @@ public class AccessKeysPage {
 
   /** Names to choose from, each with its id. */
   public Map<String, String> getChoices() {
-    Map<String, String> choices = new LinkedHashMap<>();
-    choices.put("Choose a key", "");
-    keys.all().forEach(key -> choices.put(key.name(), key.id().toString()));
-    return choices;
+    Map<String, String> keyChoices = new LinkedHashMap<>();
+    keyChoices.put("Choose a key", "");
+    keys.all().forEach(key -> keyChoices.put(key.name(), key.id().toString()));
+    return keyChoices;
   }
 
   /** Returns the key created or rotated by this request. Its secret is shown only once. */

@@ -22,17 +22,17 @@ public class AccessUserPage {
   @Inject private Caller caller;
   @Inject private SubmittedForm form;
   @Inject private PermissionHolders holders;
-  private String name = "";
+  private String username = "";
   private boolean configured;
   private String provider = "";
 
   @PostConstruct
   void init() {
-    name = InventoryPage.requestAttribute("subject");
-    userService.find(name).ifPresent(this::show);
+    username = InventoryPage.requestAttribute("subject");
+    userService.find(username).ifPresent(this::showUser);
   }
 
-  private void show(User user) {
+  private void showUser(User user) {
     configured = user.configured();
     provider = Objects.requireNonNullElse(user.provider(), "");
     if (!FacesContext.getCurrentInstance().isPostback()) {
@@ -43,7 +43,7 @@ public class AccessUserPage {
 
   /** Returns the username, or an empty string for a new user. */
   public String getName() {
-    return name;
+    return username;
   }
 
   /** Returns whether the user is defined in the configuration and is therefore read-only. */
@@ -60,14 +60,14 @@ public class AccessUserPage {
     if (!form.validateGrants(holders)) {
       return;
     }
-    form.submit(this::createOrUpdate, LIST_PATH);
+    form.submit(this::saveUser, LIST_PATH);
   }
 
-  private void createOrUpdate() {
-    if (name.isEmpty()) {
+  private void saveUser() {
+    if (username.isEmpty()) {
       userService.create(read("name", "password", "grants"), caller.actor());
     } else {
-      userService.update(name, readChanges(), caller.actor());
+      userService.update(username, readChanges(), caller.actor());
     }
   }
 
@@ -76,12 +76,12 @@ public class AccessUserPage {
   }
 
   public void signOut() {
-    form.submit(() -> userService.signOutEverywhere(name, caller.actor()), LIST_PATH);
+    form.submit(() -> userService.signOutEverywhere(username, caller.actor()), LIST_PATH);
   }
 
   public void delete() {
-    if (form.confirmsDeletion(name)) {
-      form.submit(() -> userService.delete(name, caller.actor()), LIST_PATH);
+    if (form.confirmsDeletion(username)) {
+      form.submit(() -> userService.delete(username, caller.actor()), LIST_PATH);
     }
   }
 

@@ -50,8 +50,8 @@ public class AccountPage {
   }
 
   public void changePassword() {
-    String confirmation = untrimmedField("again");
-    if (!confirmation.equals(untrimmedField("password"))) {
+    String repeatedPassword = untrimmedField("again");
+    if (!repeatedPassword.equals(untrimmedField("password"))) {
       form.addError("again", "does not match the new password");
       return;
     }
@@ -81,12 +81,12 @@ public class AccountPage {
 
   /** Returns session ids by display label. */
   public Map<String, String> getChoices() {
-    Map<String, String> choices = new LinkedHashMap<>();
-    choices.put("Choose a session", "");
+    Map<String, String> sessionChoices = new LinkedHashMap<>();
+    sessionChoices.put("Choose a session", "");
     for (OwnSession session : getSessions()) {
-      choices.put(choices.size() + ". " + label(session), session.id().toString());
+      sessionChoices.put(sessionChoices.size() + ". " + label(session), session.id().toString());
     }
-    return choices;
+    return sessionChoices;
   }
 
   private String label(OwnSession session) {

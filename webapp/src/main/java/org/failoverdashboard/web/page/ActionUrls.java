@@ -20,8 +20,8 @@ public class ActionUrls extends ViewHandlerWrapper {
         context.getExternalContext().getRequestMap().get(RequestDispatcher.FORWARD_REQUEST_URI);
     boolean sameView =
         context.getViewRoot() != null && viewId.equals(context.getViewRoot().getViewId());
-    return sameView && originalUri instanceof String address
-        ? address
+    return sameView && originalUri instanceof String originalAddress
+        ? originalAddress
         : super.getActionURL(context, viewId);
   }
 }

@@ -57,13 +57,13 @@ public class AlertsPage {
   }
 
   public Map<String, String> getTypes() {
-    Map<String, String> types = new LinkedHashMap<>();
-    types.put("Detect from address", "");
+    Map<String, String> channelTypes = new LinkedHashMap<>();
+    channelTypes.put("Detect from address", "");
     for (ChannelType type : ChannelType.values()) {
       String typeName = type.name().toLowerCase(Locale.ROOT);
-      types.put(typeName, typeName);
+      channelTypes.put(typeName, typeName);
     }
-    return types;
+    return channelTypes;
   }
 
   public Map<String, String> getChoices() {
@@ -129,12 +129,12 @@ public class AlertsPage {
   }
 
   public Map<String, String> getPlaces() {
-    Map<String, String> positions = new LinkedHashMap<>();
-    positions.put("Choose a route", "");
+    Map<String, String> positionChoices = new LinkedHashMap<>();
+    positionChoices.put("Choose a route", "");
     for (int position = 1; position <= getRoutes().size(); position++) {
-      positions.put(Integer.toString(position), Integer.toString(position));
+      positionChoices.put(Integer.toString(position), Integer.toString(position));
     }
-    return positions;
+    return positionChoices;
   }
 
   /** Inserts a route at the given position, or appends it. */
@@ -180,11 +180,11 @@ public class AlertsPage {
 
   /** The number in that field; the last one where it is empty. */
   private int parsePosition(String field, int last) {
-    String input = form.text(field);
-    if (input == null) {
+    String positionText = form.text(field);
+    if (positionText == null) {
       return last;
     }
-    int position = input.matches("\\d{1,4}") ? Integer.parseInt(input) : 0;
+    int position = positionText.matches("\\d{1,4}") ? Integer.parseInt(positionText) : 0;
     if (position < 1 || position > last) {
       throw new InvalidInputException(field, "must be the number of a route, 1 to " + last);
     }

@@ -46,7 +46,7 @@ public class AuditPage {
     FILTER_NAMES.forEach(name -> filterValues.put(name, parameters.getOrDefault(name, "").strip()));
     cursor = parameters.getOrDefault("cursor", "");
     try {
-      load(filter().query(caller.auditableClusters()), parseCursor(cursor));
+      loadEvents(buildFilter().query(caller.auditableClusters()), parseCursor(cursor));
     } catch (InvalidInputException invalid) {
       invalid.violations().forEach(violation -> errors.put(violation.field(), violation.reason()));
     } catch (HistoryUnavailableException e) {
@@ -54,7 +54,7 @@ public class AuditPage {
     }
   }
 
-  private AuditFilter filter() {
+  private AuditFilter buildFilter() {
     return new AuditFilter(
         filterValues.get("actor"),
         filterValues.get("object"),
@@ -72,7 +72,7 @@ public class AuditPage {
     }
   }
 
-  private void load(AuditQuery query, @Nullable AuditCursor before) {
+  private void loadEvents(AuditQuery query, @Nullable AuditCursor before) {
     List<RecordedEvent> page = auditLog.page(query, before, PAGE_SIZE + 1);
     events.addAll(page.subList(0, Math.min(PAGE_SIZE, page.size())));
     if (page.size() > PAGE_SIZE) {

@@ -43,19 +43,19 @@ public class DashboardPageServlet extends HttpServlet {
   @Override
   protected void doGet(HttpServletRequest request, HttpServletResponse response)
       throws ServletException, IOException {
-    String name = request.getPathInfo() == null ? "" : request.getPathInfo().substring(1);
-    String kind = request.getServletPath();
-    if (name.isEmpty() && OVERVIEW_PATHS.contains(kind)) {
+    String subPath = request.getPathInfo() == null ? "" : request.getPathInfo().substring(1);
+    String servletPath = request.getServletPath();
+    if (subPath.isEmpty() && OVERVIEW_PATHS.contains(servletPath)) {
       response.sendRedirect(request.getContextPath() + "/");
       return;
     }
-    if (kind.equals("/clusters")) {
-      Matcher tabMatcher = CLUSTER_TAB_PATTERN.matcher(name);
+    if (servletPath.equals("/clusters")) {
+      Matcher tabMatcher = CLUSTER_TAB_PATTERN.matcher(subPath);
       boolean hasTab = tabMatcher.matches();
       request.setAttribute("tab", hasTab ? tabMatcher.group(2) : "summary");
-      name = hasTab ? tabMatcher.group(1) : name;
+      subPath = hasTab ? tabMatcher.group(1) : subPath;
     }
-    resolvePage(kind, name).render(request, response);
+    resolvePage(servletPath, subPath).render(request, response);
   }
 
   /** Accepts POST because every page contains the sign-out form. */

@@ -101,8 +101,8 @@ public class DisplayFormat {
 
   /** Returns an incident's headline. It says "Failover" only if the primary changed. */
   public String headline(Incident incident) {
-    String from = incident.oldPrimary() == null ? "no primary" : incident.oldPrimary();
-    String clusterSuffix = " of cluster " + incident.cluster() + ": " + from;
+    String oldPrimaryName = incident.oldPrimary() == null ? "no primary" : incident.oldPrimary();
+    String clusterSuffix = " of cluster " + incident.cluster() + ": " + oldPrimaryName;
     if (incident.newPrimary() != null) {
       return constant(incident.kind()) + clusterSuffix + " → " + incident.newPrimary();
     }

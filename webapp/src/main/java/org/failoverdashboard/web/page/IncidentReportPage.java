@@ -26,14 +26,14 @@ public class IncidentReportPage {
   @Inject private IncidentNoteService notes;
   @Inject private Caller caller;
   @Inject private SubmittedForm form;
-  private String id = "";
+  private String incidentId = "";
   private String unavailableMessage = "";
   private @Nullable IncidentReport report;
 
   /** Loads the report. The servlet has already validated the id. */
   @PostConstruct
   void init() {
-    id = InventoryPage.requestAttribute("subject");
+    incidentId = InventoryPage.requestAttribute("subject");
     try {
       report =
           reports
@@ -45,11 +45,11 @@ public class IncidentReportPage {
   }
 
   private UUID incidentId() {
-    return UUID.fromString(id);
+    return UUID.fromString(incidentId);
   }
 
   public String getId() {
-    return id;
+    return incidentId;
   }
 
   /** Returns why the report is unavailable, or an empty string. */
@@ -93,6 +93,6 @@ public class IncidentReportPage {
   }
 
   private void applyAndRedirect(Runnable edit) {
-    form.submit(edit, "/incidents/" + id + "/report#notes");
+    form.submit(edit, "/incidents/" + incidentId + "/report#notes");
   }
 }

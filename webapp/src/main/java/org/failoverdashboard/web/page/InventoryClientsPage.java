@@ -126,7 +126,7 @@ public class InventoryClientsPage {
   public void savePooler() {
     boolean removePassword = Boolean.parseBoolean(form.text("remove_password"));
     form.getValues().put("password_stored", isPasswordStored() && !removePassword);
-    save(() -> {
+    saveEdit(() -> {
       PoolerForm pooler = form.read(PoolerForm.class, POOLER_FIELDS);
       List<PoolerForm> updatedPoolers = new ArrayList<>(poolers);
       selectedPooler()
@@ -139,14 +139,14 @@ public class InventoryClientsPage {
   }
 
   public void removePooler() {
-    List<PoolerForm> remaining = new ArrayList<>(poolers);
-    selectedPooler().ifPresent(remaining::remove);
-    save(() -> replace(remaining, null));
+    List<PoolerForm> remainingPoolers = new ArrayList<>(poolers);
+    selectedPooler().ifPresent(remainingPoolers::remove);
+    saveEdit(() -> replace(remainingPoolers, null));
   }
 
   public void saveDns() {
     form.getValues().put("secret_stored", isSecretStored());
-    save(() ->
+    saveEdit(() ->
         replace(
             null,
             form.read(
@@ -158,16 +158,16 @@ public class InventoryClientsPage {
 
   public void removeDns() {
     // A form without any field removes the names.
-    save(() -> replace(null, form.read(DnsForm.class)));
+    saveEdit(() -> replace(null, form.read(DnsForm.class)));
   }
 
-  private void save(Supplier<InventoryEdit> edit) {
+  private void saveEdit(Supplier<InventoryEdit> edit) {
     inventory.save(edit, false, "/inventory/clusters/" + name + "/clients");
   }
 
   /** A null part stays unchanged. */
   private InventoryEdit replace(@Nullable List<PoolerForm> newPoolers, @Nullable DnsForm newDns) {
-    ClusterForm stored =
+    ClusterForm storedCluster =
         inventory
             .cluster(name)
             .orElseThrow(() -> new NotInInventoryException("There is no cluster " + name + "."))
@@ -177,9 +177,9 @@ public class InventoryClientsPage {
         form.version(),
         new ClusterForm(
             name,
-            stored.policy(),
-            stored.paused(),
-            stored.tags(),
+            storedCluster.policy(),
+            storedCluster.paused(),
+            storedCluster.tags(),
             null,
             null,
             newPoolers,

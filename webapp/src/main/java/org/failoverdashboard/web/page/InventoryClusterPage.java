@@ -35,18 +35,18 @@ public class InventoryClusterPage {
   @Inject private InventoryPage inventory;
   @Inject private SubmittedForm form;
   @Inject private SynchronousReplicationResource synchronousReplication;
-  private String name = "";
+  private String clusterName = "";
   private List<NodeForm> nodes = List.of();
   private boolean paused;
   private boolean synchronousManaged;
 
   @PostConstruct
   void init() {
-    name = InventoryPage.requestAttribute("subject");
-    inventory.cluster(name).ifPresent(this::show);
+    clusterName = InventoryPage.requestAttribute("subject");
+    inventory.cluster(clusterName).ifPresent(this::showCluster);
   }
 
-  private void show(VersionedForm<ClusterForm> versionedForm) {
+  private void showCluster(VersionedForm<ClusterForm> versionedForm) {
     ClusterForm cluster = versionedForm.form();
     nodes = cluster.nodes() == null ? List.of() : cluster.nodes();
     paused = Boolean.TRUE.equals(cluster.paused());
@@ -81,30 +81,30 @@ public class InventoryClusterPage {
 
   /** Shows only overridden delays, so that the others follow a change of profile. */
   private static PolicyForm withoutProfileDelays(PolicyForm policy) {
-    PolicyForm result = policy;
+    PolicyForm adjustedPolicy = policy;
     for (Map.Entry<PolicyField, Long> delay :
         policy.or(Policy.DEFAULT).profile().delays().entrySet()) {
       if (delay.getValue().equals(delay.getKey().of(policy))) {
-        result = result.with(delay.getKey(), null);
+        adjustedPolicy = adjustedPolicy.with(delay.getKey(), null);
       }
     }
-    return result;
+    return adjustedPolicy;
   }
 
   public String getName() {
-    return name;
+    return clusterName;
   }
 
   public String getSynchronousPreview() {
     return nodes.isEmpty()
         ? ""
-        : synchronousReplication.previewSynchronous(name, null, null).summary();
+        : synchronousReplication.previewSynchronous(clusterName, null, null).summary();
   }
 
   public SynchronousStatus getSynchronousStatus() {
     return SynchronousStatus.of(
         synchronousManaged,
-        views.cluster(name).stream()
+        views.cluster(clusterName).stream()
             .flatMap(view -> view.nodes().stream())
             .flatMap(node -> Stream.ofNullable(node.syncState()))
             .toList());
@@ -122,17 +122,17 @@ public class InventoryClusterPage {
   /** Saves the policy, tags and failover manager. Fails if the cluster was changed meanwhile. */
   public void save() {
     inventory.save(
-        () -> new InventoryEdit.ReplaceCluster(name, form.version(), readClusterForm()),
+        () -> new InventoryEdit.ReplaceCluster(clusterName, form.version(), readClusterForm()),
         false,
         pagePath() + "?saved=true");
   }
 
   private ClusterForm readClusterForm() {
     return new ClusterForm(
-        name,
+        clusterName,
         form.read(PolicyForm.class, PolicyUnits.parsers(), POLICY_FIELDS),
         paused,
-        tags(),
+        readTags(),
         requireNonNullElse(form.text("patroni"), ""),
         null,
         null,
@@ -140,13 +140,13 @@ public class InventoryClusterPage {
         requireNonNullElse(form.text("cloudnativepg"), ""));
   }
 
-  private @Nullable List<String> tags() {
+  private @Nullable List<String> readTags() {
     return form.read(ClusterForm.class, "tags").tags();
   }
 
   public void togglePause() {
     inventory.save(
-        () -> new InventoryEdit.Pause(name, !isShownPaused(), form.text("reason")),
+        () -> new InventoryEdit.Pause(clusterName, !isShownPaused(), form.text("reason")),
         false,
         pagePath());
   }
@@ -159,14 +159,14 @@ public class InventoryClusterPage {
   /** Restores the previous replication settings and lists the changes. */
   public void waitNoMore() {
     form.tryEdit(() -> {
-      List<String> changes = synchronousReplication.withdraw(name).changes();
+      List<String> changes = synchronousReplication.withdraw(clusterName).changes();
       String message =
           changes.isEmpty() ? "There were no settings to restore." : String.join(" ", changes);
       FacesContext.getCurrentInstance().addMessage(null, new FacesMessage(message));
       inventory
-          .cluster(name)
+          .cluster(clusterName)
           .ifPresent(restored -> {
-            show(restored);
+            showCluster(restored);
             fillForm(restored);
           });
     });
@@ -176,7 +176,7 @@ public class InventoryClusterPage {
     try {
       String action = form.text("without_standby");
       synchronousReplication.introduce(
-          name, null, action == null || action.isEmpty() ? null : action);
+          clusterName, null, action == null || action.isEmpty() ? null : action);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InventoryConflictException(
@@ -185,9 +185,9 @@ public class InventoryClusterPage {
   }
 
   public void delete() {
-    if (form.confirmsDeletion(name)) {
+    if (form.confirmsDeletion(clusterName)) {
       inventory.save(
-          () -> new InventoryEdit.DeleteCluster(name, form.version()), false, "/inventory");
+          () -> new InventoryEdit.DeleteCluster(clusterName, form.version()), false, "/inventory");
     }
   }
 
@@ -204,13 +204,13 @@ public class InventoryClusterPage {
                     requestedName,
                     null,
                     null,
-                    tags(),
+                    readTags(),
                     List.of(form.read(NodeForm.class, InventoryNodePage.FIELDS)))),
         checkServers,
         requestedName == null ? "/inventory" : "/inventory/clusters/" + requestedName);
   }
 
   private String pagePath() {
-    return "/inventory/clusters/" + name;
+    return "/inventory/clusters/" + clusterName;
   }
 }

@@ -35,12 +35,12 @@ import org.jspecify.annotations.Nullable;
 @Named("discoverPage")
 @RequestScoped
 public class InventoryDiscoverPage {
-  private static final String[] FIELDS = {
+  private static final String[] FORM_FIELDS = {
     "name", "host", "port", "database", "user", "password", "password_reference", "region"
   };
   private static final String DEFAULT_USER = "failover";
   private static final String DEFAULT_DATABASE = "postgres";
-  private static final String PASSWORD = "password";
+  private static final String PASSWORD_FIELD = "password";
 
   private static final String INCOMPLETE_FIELD = "incomplete";
 
@@ -101,7 +101,7 @@ public class InventoryDiscoverPage {
   }
 
   private void encryptPassword() {
-    String password = form.text(PASSWORD);
+    String password = form.text(PASSWORD_FIELD);
     if (password != null) {
       byte[] ciphertext = secretCipher.encrypt(encryptionContext(), password);
       form.getValues()
@@ -112,28 +112,28 @@ public class InventoryDiscoverPage {
   private void decryptPassword() {
     String ciphertext = form.text(ENCRYPTED_PASSWORD_FIELD);
     if (ciphertext == null
-        || form.text(PASSWORD) != null
+        || form.text(PASSWORD_FIELD) != null
         || form.text("password_reference") != null) {
       return;
     }
     try {
       form.getValues()
           .put(
-              PASSWORD,
+              PASSWORD_FIELD,
               secretCipher.decrypt(encryptionContext(), Base64.getDecoder().decode(ciphertext)));
     } catch (MissingSecretException | IllegalArgumentException contextMismatch) {
       throw new InvalidInputException(
-          PASSWORD, "must be entered again because the connection details changed");
+          PASSWORD_FIELD, "must be entered again because the connection details changed");
     }
   }
 
   /** Binds the encrypted password to the servers for which it was entered. */
   private UUID encryptionContext() {
-    String servers =
+    String serverIdentity =
         Stream.of("host", "port", "database", "user", "addresses")
             .map(name -> String.valueOf(form.text(name)))
             .collect(Collectors.joining("\n"));
-    return UUID.nameUUIDFromBytes(servers.getBytes(StandardCharsets.UTF_8));
+    return UUID.nameUUIDFromBytes(serverIdentity.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Returns the setup commands for the entered server, or generic ones. */
@@ -148,7 +148,7 @@ public class InventoryDiscoverPage {
     try {
       return discovery.setupScript(
           form.text("host"),
-          port(),
+          parsePort(),
           requireNonNullElse(form.text("user"), DEFAULT_USER),
           requireNonNullElse(form.text("database"), DEFAULT_DATABASE));
     } catch (InvalidInputException alreadyReported) {
@@ -157,9 +157,9 @@ public class InventoryDiscoverPage {
   }
 
   /** Returns null for an invalid port, which form validation reports. */
-  private @Nullable Integer port() {
-    String port = form.text("port");
-    return port != null && port.matches("\\d{1,9}") ? Integer.valueOf(port) : null;
+  private @Nullable Integer parsePort() {
+    String portText = form.text("port");
+    return portText != null && portText.matches("\\d{1,9}") ? Integer.valueOf(portText) : null;
   }
 
   /** Returns the inventory's regions and the built-in cloud regions. */
@@ -177,16 +177,16 @@ public class InventoryDiscoverPage {
   }
 
   private DiscoveryForm readDiscoveryForm(boolean dryRun) {
-    DiscoveryForm submitted = form.read(DiscoveryForm.class, FIELDS);
+    DiscoveryForm submittedForm = form.read(DiscoveryForm.class, FORM_FIELDS);
     return new DiscoveryForm(
-        submitted.name(),
-        submitted.host(),
-        submitted.port(),
-        submitted.database(),
-        submitted.user(),
-        submitted.password(),
-        submitted.passwordReference(),
-        submitted.region(),
+        submittedForm.name(),
+        submittedForm.host(),
+        submittedForm.port(),
+        submittedForm.database(),
+        submittedForm.user(),
+        submittedForm.password(),
+        submittedForm.passwordReference(),
+        submittedForm.region(),
         form.parsePairs("regions"),
         form.parsePairs("addresses"),
         dryRun);

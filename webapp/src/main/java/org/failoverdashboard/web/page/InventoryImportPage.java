@@ -46,11 +46,11 @@ public class InventoryImportPage {
     String text = DocumentDecoder.unfenced(requireNonNullElse(form.text("document"), ""));
     form.tryEdit(() -> {
       if (CsvServerList.isServerList(text)) {
-        CsvServerList table = CsvServerList.read(text);
+        CsvServerList serverList = CsvServerList.read(text);
         ConfigurationDocument document =
-            ConfigurationDocument.of(table.mergeInto(editor.export()), null);
+            ConfigurationDocument.of(serverList.mergeInto(editor.export()), null);
         changes =
-            table.withLineNumbers(
+            serverList.withLineNumbers(
                 () -> requestHandler.apply(document.toEdit(prune, channelService), options));
       } else {
         changes = requestHandler.apply(parseDocument(text).toEdit(prune, channelService), options);

@@ -51,8 +51,8 @@ public class InventoryPage {
 
   /** Returns a request attribute set by {@link ResolvedPage#render}, or an empty string. */
   static String requestAttribute(String attribute) {
-    Object value =
+    Object parameterValue =
         FacesContext.getCurrentInstance().getExternalContext().getRequestMap().get(attribute);
-    return value == null ? "" : value.toString();
+    return parameterValue == null ? "" : parameterValue.toString();
   }
 }

@@ -13,23 +13,23 @@ import org.failoverdashboard.regions.api.edits.RegionForm;
 @Named("regionPage")
 @RequestScoped
 public class InventoryRegionPage {
-  private static final String[] FIELDS = {
+  private static final String[] FORM_FIELDS = {
     "code", "name", "latitude", "longitude", "failure_domain", "tags"
   };
 
   @Inject private InventoryEditor editor;
   @Inject private InventoryPage inventory;
   @Inject private SubmittedForm form;
-  private String code = "";
+  private String regionCode = "";
 
   @PostConstruct
   void init() {
-    code = InventoryPage.requestAttribute("subject");
-    if (code.isEmpty() || FacesContext.getCurrentInstance().isPostback()) {
+    regionCode = InventoryPage.requestAttribute("subject");
+    if (regionCode.isEmpty() || FacesContext.getCurrentInstance().isPostback()) {
       return;
     }
     editor.regions().stream()
-        .filter(versionedForm -> code.equals(versionedForm.form().code()))
+        .filter(versionedForm -> regionCode.equals(versionedForm.form().code()))
         .findFirst()
         .ifPresent(versionedForm -> {
           form.fill(versionedForm.form());
@@ -39,29 +39,29 @@ public class InventoryRegionPage {
 
   /** Empty for a new region. */
   public String getCode() {
-    return code;
+    return regionCode;
   }
 
   public void save() {
-    if (code.isEmpty()) {
+    if (regionCode.isEmpty()) {
       inventory.save(() -> new InventoryEdit.CreateRegion(readForm()), false, "/inventory");
       return;
     }
-    form.getValues().put("code", code);
+    form.getValues().put("code", regionCode);
     inventory.save(
-        () -> new InventoryEdit.ReplaceRegion(code, form.version(), readForm()),
+        () -> new InventoryEdit.ReplaceRegion(regionCode, form.version(), readForm()),
         false,
         "/inventory");
   }
 
   public void delete() {
-    if (form.confirmsDeletion(code)) {
+    if (form.confirmsDeletion(regionCode)) {
       inventory.save(
-          () -> new InventoryEdit.DeleteRegion(code, form.version()), false, "/inventory");
+          () -> new InventoryEdit.DeleteRegion(regionCode, form.version()), false, "/inventory");
     }
   }
 
   private RegionForm readForm() {
-    return form.read(RegionForm.class, FIELDS);
+    return form.read(RegionForm.class, FORM_FIELDS);
   }
 }

@@ -23,7 +23,7 @@ public class InventoryStandbyPage {
   @Inject private InventoryPage inventory;
   @Inject private SubmittedForm form;
   private String cluster = "";
-  private String manager = "";
+  private String failoverManager = "";
   private List<NodeForm> nodes = List.of();
 
   @PostConstruct
@@ -35,9 +35,9 @@ public class InventoryStandbyPage {
         .ifPresent(stored -> {
           nodes = requireNonNullElse(stored.nodes(), List.of());
           if (stored.patroni() != null) {
-            manager = "Patroni";
+            failoverManager = "Patroni";
           } else if (stored.cloudnativepg() != null) {
-            manager = "CloudNativePG";
+            failoverManager = "CloudNativePG";
           }
         });
     if (!FacesContext.getCurrentInstance().isPostback()) {
@@ -69,14 +69,14 @@ public class InventoryStandbyPage {
 
   /** Returns the other failover manager, which creates standbys itself; empty without one. */
   public String getManager() {
-    return manager;
+    return failoverManager;
   }
 
   /** Returns the standby that the URL names after it was added. */
   public @Nullable NodeForm getAdded() {
-    String name = InventoryPage.requestParameter("node");
+    String nodeName = InventoryPage.requestParameter("node");
     return nodes.stream()
-        .filter(node -> name.equals(node.name()) && !"primary".equals(node.role()))
+        .filter(node -> nodeName.equals(node.name()) && !"primary".equals(node.role()))
         .findFirst()
         .orElse(null);
   }

@@ -54,7 +54,7 @@ public final class LagSvg {
   public String getLine() {
     Double maxLag = getGreatest();
     double axisMax = maxLag == null || maxLag <= 0 ? 1 : maxLag;
-    StringBuilder path = new StringBuilder();
+    StringBuilder svgPath = new StringBuilder();
     Instant last = null;
     for (Point point : chart().points()) {
       Band band = point.lagMs();
@@ -63,7 +63,8 @@ public final class LagSvg {
         continue;
       }
       boolean contiguous = last != null && !last.plus(step().multipliedBy(2)).isBefore(point.at());
-      path.append(contiguous ? 'L' : 'M')
+      svgPath
+          .append(contiguous ? 'L' : 'M')
           .append(
               formatPoint(
                   xCoordinate(point.at()), HEIGHT - 1 - band.max() / axisMax * (HEIGHT - 2)));
@@ -71,13 +72,13 @@ public final class LagSvg {
     }
     // For an old incident, only a single hourly rollup may remain.
     return chart().points().size() == 1 && last != null
-        ? path.append('h').append(WIDTH).toString()
-        : path.toString();
+        ? svgPath.append('h').append(WIDTH).toString()
+        : svgPath.toString();
   }
 
   /** A bar over every step in which the node could not be used the whole time. */
   public String getOutages() {
-    double width = Math.max(1, xCoordinate(chart().from().plus(step())));
+    double stepWidth = Math.max(1, xCoordinate(chart().from().plus(step())));
     List<Point> points = chart().points();
     return points.stream()
         .filter(point -> point.availability() < 1)
@@ -85,9 +86,9 @@ public final class LagSvg {
             "M%sh%s v%d h-%s z"
                 .formatted(
                     formatPoint(xCoordinate(point.at()), 0),
-                    formatNumber(width),
+                    formatNumber(stepWidth),
                     HEIGHT,
-                    formatNumber(width)))
+                    formatNumber(stepWidth)))
         .collect(Collectors.joining());
   }
 

@@ -13,40 +13,40 @@ final class PolicyUnits {
   private PolicyUnits() {}
 
   static Map<String, String> format(PolicyForm policy) {
-    Map<String, String> texts = new HashMap<>();
+    Map<String, String> textsByField = new HashMap<>();
     for (PolicyField field : PolicyField.values()) {
       if (field.of(policy) instanceof Number value) {
         Quantity.ofField(field.key())
-            .ifPresent(unit -> texts.put(field.key(), unit.format(value.longValue())));
+            .ifPresent(unit -> textsByField.put(field.key(), unit.format(value.longValue())));
       }
     }
-    return texts;
+    return textsByField;
   }
 
   static Map<String, Function<String, Object>> parsers() {
     Map<String, Function<String, Object>> parsers = new HashMap<>();
     for (PolicyField field : PolicyField.values()) {
       Quantity.ofField(field.key())
-          .ifPresent(unit -> parsers.put(field.key(), text -> parse(field, unit, text)));
+          .ifPresent(unit -> parsers.put(field.key(), text -> parseFieldValue(field, unit, text)));
     }
     return parsers;
   }
 
   /** Checks the range too, because the inventory would state the limits without units. */
-  private static long parse(PolicyField field, Quantity unit, String text) {
-    String reason;
+  private static long parseFieldValue(PolicyField field, Quantity unit, String text) {
+    String errorReason;
     try {
       long value = unit.parse(text);
       if (value >= field.minimum() && value <= field.maximum()) {
         return value;
       }
-      reason =
+      errorReason =
           "must be between %s and %s, was %s"
               .formatted(
                   unit.format(field.minimum()), unit.format(field.maximum()), unit.format(value));
-    } catch (IllegalArgumentException invalid) {
-      reason = String.valueOf(invalid.getMessage());
+    } catch (IllegalArgumentException parseFailure) {
+      errorReason = String.valueOf(parseFailure.getMessage());
     }
-    throw new InvalidInputException(field.key(), reason);
+    throw new InvalidInputException(field.key(), errorReason);
   }
 }

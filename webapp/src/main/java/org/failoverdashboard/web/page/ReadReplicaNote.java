@@ -27,12 +27,12 @@ public class ReadReplicaNote {
       return "Read from the primary: " + readSourceStatus.why() + ".";
     }
     Duration lag = readSourceStatus.behind();
-    String age =
+    String ageText =
         lag == null
             ? "of unknown age"
             : String.format(Locale.ROOT, "at most %.1f s old", lag.toMillis() / 1e3);
     return "Read from the replica, "
-        + age
+        + ageText
         + (readSourceStatus.why().isEmpty() ? "." : ": " + readSourceStatus.why() + ".");
   }
 }

@@ -46,16 +46,16 @@ public class SignInPage {
   @Inject private PermissionHolders holders;
   private String user = "";
   private String password = "";
-  private String next = "";
-  private boolean refused;
-  private boolean expired;
+  private String nextPath = "";
+  private boolean signInRefused;
+  private boolean passwordExpired;
   private Optional<SignInRefusal> refusal = Optional.empty();
   private Optional<SessionEndReason> sessionEndReason = Optional.empty();
 
   /** The setting that maps this user's groups to roles; empty for an unauthenticated visitor. */
-  private String groups = "";
+  private String rolesVariable = "";
 
-  private boolean unavailable;
+  private boolean signInUnavailable;
   private long retryAfterSeconds;
 
   @PostConstruct
@@ -68,7 +68,7 @@ public class SignInPage {
             .filter(candidate -> candidate.word().equals(parameters.get("refused")))
             .findFirst();
     sessionEndReason = SessionEndReason.of(parameters.get(SessionEndReason.PARAMETER));
-    groups = failureReporter.isKnown(parameters.get("known")) ? "FAILOVER_OIDC_ROLES" : "";
+    rolesVariable = failureReporter.isKnown(parameters.get("known")) ? "FAILOVER_OIDC_ROLES" : "";
   }
 
   /** Signs in and redirects to the requested page. Stays on this page if sign-in fails. */
@@ -78,22 +78,22 @@ public class SignInPage {
       switch (authenticationService.signIn(user, password, request(context), response(context))) {
         case AuthenticationResult.Authenticated(Identity identity) ->
             redirectAfterSignIn(context, identity);
-        case AuthenticationResult.Expired _ -> expired = true;
-        case AuthenticationResult.Unauthenticated _ -> refused = true;
+        case AuthenticationResult.Expired _ -> passwordExpired = true;
+        case AuthenticationResult.Unauthenticated _ -> signInRefused = true;
         case AuthenticationResult.Throttled throttled -> retryAfterSeconds = throttled.seconds();
       }
     } catch (SignInRefusedException refusedSignIn) {
       failureReporter.report(refusedSignIn, directory.issuer(), request(context).getRemoteAddr());
       refusal = Optional.of(refusedSignIn.refusal());
-      groups = "FAILOVER_LDAP_ROLES";
+      rolesVariable = "FAILOVER_LDAP_ROLES";
     } catch (LdapUnavailableException | ControlDatabaseException failure) {
-      unavailable = true;
+      signInUnavailable = true;
     }
   }
 
   private void redirectAfterSignIn(ExternalContext context, Identity identity) throws IOException {
     String homePath = context.getRequestContextPath() + "/";
-    String targetPath = next.isEmpty() ? homePath : next;
+    String targetPath = nextPath.isEmpty() ? homePath : nextPath;
     context.redirect(identity.mustChangePassword() ? homePath + "account" : targetPath);
   }
 
@@ -118,7 +118,7 @@ public class SignInPage {
 
   /** Returns whether to show the password form. Wall displays use it to enter their API key. */
   public boolean isPasswords() {
-    return authenticationService.acceptsPasswords() || next.endsWith(KIOSK_PATH);
+    return authenticationService.acceptsPasswords() || nextPath.endsWith(KIOSK_PATH);
   }
 
   /** Returns the URL that starts single sign-on and then returns to the requested page. */
@@ -127,7 +127,7 @@ public class SignInPage {
     String switchAccountParameter = refusal.isPresent() ? "&another=yes" : "";
     return context.getRequestContextPath()
         + "/oidc/sign-in?next="
-        + URLEncoder.encode(next, StandardCharsets.UTF_8)
+        + URLEncoder.encode(nextPath, StandardCharsets.UTF_8)
         + switchAccountParameter;
   }
 
@@ -138,18 +138,18 @@ public class SignInPage {
             oidcConfiguration.isMisconfigured()
                 ? Optional.of(SignInRefusal.MISCONFIGURED)
                 : Optional.empty())
-        .map(this::advice)
+        .map(this::accessAdvice)
         .orElse("");
   }
 
   /** Explains how to get access. Only authenticated users see administrator and group names. */
-  private String advice(SignInRefusal reason) {
-    if (groups.isEmpty()) {
+  private String accessAdvice(SignInRefusal reason) {
+    if (rolesVariable.isEmpty()) {
       return reason.advice("an administrator");
     }
     String groupHint =
         reason == SignInRefusal.NO_ROLE
-            ? " Groups with access: " + holders.groupsWithRoles(groups) + "."
+            ? " Groups with access: " + holders.groupsWithRoles(rolesVariable) + "."
             : "";
     return reason.advice(holders.administratorNames()) + groupHint;
   }
@@ -160,17 +160,17 @@ public class SignInPage {
   }
 
   public boolean isRefused() {
-    return refused;
+    return signInRefused;
   }
 
   /** Returns advice for an expired temporary password, or an empty string. */
   public String getExpired() {
-    return expired ? AuthenticationResult.Expired.ADVICE : "";
+    return passwordExpired ? AuthenticationResult.Expired.ADVICE : "";
   }
 
   /** Returns whether the LDAP server or the control database was unavailable. */
   public boolean isAway() {
-    return unavailable;
+    return signInUnavailable;
   }
 
   /** Returns the seconds until the next attempt is allowed, or 0. */
@@ -180,11 +180,11 @@ public class SignInPage {
 
   /** Where to go afterwards; empty for the overview. */
   public String getNext() {
-    return next;
+    return nextPath;
   }
 
-  public void setNext(@Nullable String next) {
-    this.next = PageType.localPathOr(next, "");
+  public void setNext(@Nullable String nextPath) {
+    this.nextPath = PageType.localPathOr(nextPath, "");
   }
 
   public String getUser() {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 @Named
 @RequestScoped
 public class SimulatePage {
-  private static final String[] FIELDS = {"fault", "target", "lag_ms", "duration_s", "reason"};
+  private static final String[] FORM_FIELDS = {"fault", "target", "lag_ms", "duration_s", "reason"};
 
   @Inject private FaultSimulationService simulationService;
   @Inject private SimulationTargets targets;
@@ -33,11 +33,11 @@ public class SimulatePage {
     if (FacesContext.getCurrentInstance().isPostback()) {
       return;
     }
-    Map<String, Object> values = form.getValues();
-    values.put("fault", requestParameter("fault").orElse(SimulatedFault.LAG.word()));
-    values.put("target", requestParameter("target").orElse(""));
-    values.put("lag_ms", "2000");
-    values.put("duration_s", "60");
+    Map<String, Object> formValues = form.getValues();
+    formValues.put("fault", requestParameter("fault").orElse(SimulatedFault.LAG.word()));
+    formValues.put("target", requestParameter("target").orElse(""));
+    formValues.put("lag_ms", "2000");
+    formValues.put("duration_s", "60");
     errorMessage =
         Stream.of(unknownFaultMessage(), unknownTargetMessage())
             .flatMap(Optional::stream)
@@ -69,11 +69,11 @@ public class SimulatePage {
 
   public List<SelectItem> getFaults() {
     return Stream.of(SimulatedFault.values())
-        .map(fault -> new SelectItem(fault.word(), label(fault)))
+        .map(fault -> new SelectItem(fault.word(), faultLabel(fault)))
         .toList();
   }
 
-  private static String label(SimulatedFault fault) {
+  private static String faultLabel(SimulatedFault fault) {
     return switch (fault) {
       case LAG -> "Lag: write-ahead log arrives late";
       case OUTAGE -> "Outage: every connection is refused";
@@ -92,10 +92,10 @@ public class SimulatePage {
   }
 
   private SimulationForm readForm() {
-    SimulationForm submitted = form.read(SimulationForm.class, FIELDS);
-    @Nullable Long lag =
+    SimulationForm submitted = form.read(SimulationForm.class, FORM_FIELDS);
+    @Nullable Long lagMs =
         SimulatedFault.LAG.word().equals(submitted.fault()) ? submitted.lagMs() : null;
     return new SimulationForm(
-        submitted.fault(), submitted.target(), lag, submitted.durationS(), submitted.reason());
+        submitted.fault(), submitted.target(), lagMs, submitted.durationS(), submitted.reason());
   }
 }

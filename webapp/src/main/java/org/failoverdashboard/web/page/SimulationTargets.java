@@ -26,22 +26,22 @@ public class SimulationTargets {
   List<SelectItem> all() {
     return List.of(
         new SelectItem("", "Choose a node, a link or a region"),
-        group("Nodes", nodes()),
-        group("Links", links()),
-        group("Regions", regions()));
+        choiceGroup("Nodes", nodeChoices()),
+        choiceGroup("Links", linkChoices()),
+        choiceGroup("Regions", regionChoices()));
   }
 
   boolean contains(String targetName) {
-    return SimulationTarget.of(targetName).filter(this::exists).isPresent();
+    return SimulationTarget.of(targetName).filter(this::targetExists).isPresent();
   }
 
-  private boolean exists(SimulationTarget target) {
+  private boolean targetExists(SimulationTarget target) {
     return switch (target) {
       case OfNode(String cluster, String node) -> hasNode(cluster, node);
-      case OfLink(String cluster, String node, String peer) ->
-          hasNode(cluster, node) && hasNode(cluster, peer);
-      case OfRegion(String code) ->
-          inventory.regions().stream().anyMatch(region -> region.code().equals(code));
+      case OfLink(String cluster, String node, String peerNode) ->
+          hasNode(cluster, node) && hasNode(cluster, peerNode);
+      case OfRegion(String regionCode) ->
+          inventory.regions().stream().anyMatch(region -> region.code().equals(regionCode));
     };
   }
 
@@ -49,7 +49,7 @@ public class SimulationTargets {
     return inventory.cluster(cluster).flatMap(it -> it.node(node)).isPresent();
   }
 
-  private List<SelectItem> nodes() {
+  private List<SelectItem> nodeChoices() {
     List<SelectItem> items = new ArrayList<>();
     for (Cluster cluster : inventory.clusters()) {
       for (Node node : cluster.nodes()) {
@@ -65,7 +65,7 @@ public class SimulationTargets {
   }
 
   /** Lists the replication links between each primary and its standbys. */
-  private List<SelectItem> links() {
+  private List<SelectItem> linkChoices() {
     List<SelectItem> items = new ArrayList<>();
     for (Cluster cluster : inventory.clusters()) {
       Node primary = Optional.ofNullable(cluster.primary()).flatMap(cluster::node).orElse(null);
@@ -87,17 +87,17 @@ public class SimulationTargets {
         : " (display only)";
   }
 
-  private List<SelectItem> regions() {
+  private List<SelectItem> regionChoices() {
     return inventory.regions().stream()
-        .map(region -> new SelectItem(new OfRegion(region.code()).word(), label(region)))
+        .map(region -> new SelectItem(new OfRegion(region.code()).word(), regionLabel(region)))
         .toList();
   }
 
-  private static String label(Region region) {
+  private static String regionLabel(Region region) {
     return region.code() + ", " + region.name();
   }
 
-  private static SelectItemGroup group(String label, List<SelectItem> items) {
+  private static SelectItemGroup choiceGroup(String label, List<SelectItem> items) {
     SelectItemGroup group = new SelectItemGroup(label);
     group.setSelectItems(items);
     return group;

@@ -36,7 +36,7 @@ import org.primefaces.context.PrimeFacesContext;
 @Named("form")
 @RequestScoped
 public class SubmittedForm {
-  private static final String ID = "form:";
+  private static final String ID_PREFIX = "form:";
 
   /** Unlike REST's, takes "5432" for a number: fields hold text. */
   private static final JsonMapper MAPPER =
@@ -58,11 +58,11 @@ public class SubmittedForm {
           "severities");
 
   @Inject private DurabilityBarrier durabilityBarrier;
-  private final Map<String, Object> values = new HashMap<>();
+  private final Map<String, Object> fieldValues = new HashMap<>();
   private final Map<String, String> formFieldsByRestField = new HashMap<>();
 
   public Map<String, Object> getValues() {
-    return values;
+    return fieldValues;
   }
 
   /** Returns the CSP nonce. PrimeFaces adds it only to forms that contain one of its components. */
@@ -76,7 +76,7 @@ public class SubmittedForm {
   }
 
   @Nullable String text(String name) {
-    Object value = values.get(name);
+    Object value = fieldValues.get(name);
     return value == null || value.toString().isBlank() ? null : value.toString().strip();
   }
 
@@ -90,7 +90,7 @@ public class SubmittedForm {
   void fill(Object stored) {
     MAPPER
         .convertValue(stored, Map.class)
-        .forEach((name, value) -> values.put(String.valueOf(name), toDisplayValue(value)));
+        .forEach((name, value) -> fieldValues.put(String.valueOf(name), toDisplayValue(value)));
   }
 
   private static @Nullable Object toDisplayValue(@Nullable Object value) {
@@ -117,7 +117,7 @@ public class SubmittedForm {
     Map<String, Object> filledValues = new HashMap<>();
     List<Violation> violations = new ArrayList<>();
     for (String name : names) {
-      Object value = values.get(name);
+      Object value = fieldValues.get(name);
       Object fieldValue = value instanceof Boolean ? value : text(name);
       if (fieldValue == null) {
         continue;
@@ -140,11 +140,11 @@ public class SubmittedForm {
     try {
       MAPPER.convertValue(Map.of(name, value), type);
       return List.of();
-    } catch (IllegalArgumentException invalid) {
-      if (!(invalid.getCause() instanceof JsonProcessingException reason)) {
-        throw invalid;
+    } catch (IllegalArgumentException conversionFailure) {
+      if (!(conversionFailure.getCause() instanceof JsonProcessingException reason)) {
+        throw conversionFailure;
       }
-      return ProblemFactory.of(reason).map(Problem::errors).orElseThrow(() -> invalid);
+      return ProblemFactory.of(reason).map(Problem::errors).orElseThrow(() -> conversionFailure);
     }
   }
 
@@ -194,11 +194,11 @@ public class SubmittedForm {
 
   /** Checks that the user confirmed a deletion by entering the object's name. */
   boolean confirmsDeletion(String name) {
-    boolean confirmed = name.equals(text("confirm"));
-    if (!confirmed) {
+    boolean nameConfirmed = name.equals(text("confirm"));
+    if (!nameConfirmed) {
       addError("confirm", "must be " + name + " to confirm the deletion");
     }
-    return confirmed;
+    return nameConfirmed;
   }
 
   /** Runs an edit and redirects to the path, or stays on the page and shows the errors. */
@@ -216,9 +216,9 @@ public class SubmittedForm {
   /** Runs an edit and reports errors next to their fields. Returns true on success. */
   boolean tryEdit(Runnable edit) {
     try {
-      long before = durabilityBarrier.before();
+      long lostCountBefore = durabilityBarrier.before();
       edit.run();
-      if (durabilityBarrier.awaitDurable(before)) {
+      if (durabilityBarrier.awaitDurable(lostCountBefore)) {
         return true;
       }
       addError("", ProblemFactory.notRecorded().detail());
@@ -245,7 +245,7 @@ public class SubmittedForm {
   /** Adds an error next to the field, or above the form if it has no such field. */
   void addError(String field, String message) {
     FacesContext faces = FacesContext.getCurrentInstance();
-    String id = ID + formFieldsByRestField.getOrDefault(field, toFieldName(field));
+    String id = ID_PREFIX + formFieldsByRestField.getOrDefault(field, toFieldName(field));
     UIComponent component = field.isEmpty() ? null : faces.getViewRoot().findComponent(id);
     String text = component != null || field.isEmpty() ? message : field + " " + message;
     faces.addMessage(

@@ -13,11 +13,11 @@ public enum SynchronousStatus {
   MANAGED("Enabled. synchronous_standby_names is maintained automatically.", "");
 
   private final String description;
-  private final String action;
+  private final String actionLabel;
 
-  SynchronousStatus(String description, String action) {
+  SynchronousStatus(String description, String actionLabel) {
     this.description = description;
-    this.action = action;
+    this.actionLabel = actionLabel;
   }
 
   /**
@@ -36,6 +36,6 @@ public enum SynchronousStatus {
 
   /** Returns the button's label; empty if there is nothing to do. */
   public String getAction() {
-    return action;
+    return actionLabel;
   }
 }

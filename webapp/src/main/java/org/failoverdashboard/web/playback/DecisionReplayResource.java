@@ -63,19 +63,19 @@ public class DecisionReplayResource {
       responseCode = "200",
       description = "The original and the replayed decision at each change")
   public RedecisionItem redecide(@PathParam("name") String name, @Nullable RedecideForm form) {
-    RedecideForm body = RequestBodies.require(form, "from, to and policy");
+    RedecideForm replayForm = RequestBodies.require(form, "from, to and policy");
     Cluster cluster =
         inventory
             .cluster(name)
             .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
-    PolicyForm policy = body.policy();
+    PolicyForm policy = replayForm.policy();
     if (policy == null || policy.equals(PolicyForm.EMPTY)) {
       throw new InvalidInputException("policy", "is empty; name at least one value to change");
     }
     // Validate the policy even if there is nothing to replay.
     policy.over(cluster.policy());
     PastTimeRange pastTimeRange =
-        PastTimeRange.parse(body.from(), body.to(), MAX_RANGE, time.now());
+        PastTimeRange.parse(replayForm.from(), replayForm.to(), MAX_RANGE, time.now());
     DecisionReplay decisionReplay =
         replayService.redecide(
             name, pastTimeRange.from(), pastTimeRange.to(), pastPolicy -> policy.over(pastPolicy));

@@ -58,14 +58,14 @@ record PlaybackItem(
   }
 
   private static Point toPoint(Chart.Point point) {
-    Band lag = point.lagBytes();
-    Band delay = point.lagMs();
-    Band roundTrip = point.latencyMs();
+    Band lagBytes = point.lagBytes();
+    Band lagMs = point.lagMs();
+    Band roundTripMs = point.latencyMs();
     return new Point(
         point.at(),
-        lag == null ? null : Long.valueOf(Math.round(lag.max())),
-        delay == null ? null : roundMillis(delay.max()),
-        roundTrip == null ? null : roundMillis(roundTrip.mean()));
+        lagBytes == null ? null : Long.valueOf(Math.round(lagBytes.max())),
+        lagMs == null ? null : roundMillis(lagMs.max()),
+        roundTripMs == null ? null : roundMillis(roundTripMs.mean()));
   }
 
   private static Double roundMillis(double ms) {

@@ -53,11 +53,11 @@ public class ErrorPageServlet extends HttpServlet {
   }
 
   private static HttpServletRequest originalRequest(HttpServletRequest request) {
-    Object uri = request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI);
+    Object originalUri = request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI);
     return new HttpServletRequestWrapper(request) {
       @Override
       public String getRequestURI() {
-        return Objects.toString(uri, super.getRequestURI());
+        return Objects.toString(originalUri, super.getRequestURI());
       }
     };
   }

@@ -42,11 +42,11 @@ final class ParseErrors {
 
   private static String describeUnknownKey(UnrecognizedPropertyException unknownProperty) {
     Collection<Object> knownKeys = unknownProperty.getKnownPropertyIds();
-    String names =
+    String knownKeyNames =
         knownKeys == null
             ? "none"
             : knownKeys.stream().map(String::valueOf).sorted().collect(Collectors.joining(", "));
-    return "is not a known field; valid fields: " + names;
+    return "is not a known field; valid fields: " + knownKeyNames;
   }
 
   private static String describeType(@Nullable Class<?> target) {
@@ -69,10 +69,10 @@ final class ParseErrors {
   }
 
   private static String quotesHint(MismatchedInputException mismatch) {
-    boolean quoted =
+    boolean valueQuoted =
         String.valueOf(mismatch.getOriginalMessage())
             .matches("(?s)Cannot coerce String value \\(\"(-?[\\d.]+|true|false)\"\\).*");
-    return quoted ? "; remove the quotes" : "";
+    return valueQuoted ? "; remove the quotes" : "";
   }
 
   private static String describeSyntaxError(JsonProcessingException failure) {
@@ -88,10 +88,10 @@ final class ParseErrors {
 
   /** As what it was read: YAML that was sent as JSON may be right in itself. */
   private static String formatName(JsonProcessingException failure) {
-    boolean json =
+    boolean parsedAsJson =
         failure.getProcessor() instanceof JsonParser parser
             && parser.getClass().getPackageName().startsWith("com.fasterxml.jackson.core");
-    return json ? " as JSON" : "";
+    return parsedAsJson ? " as JSON" : "";
   }
 
   private static String formatLocation(@Nullable JsonLocation location) {

@@ -28,7 +28,7 @@ public final class PlainPage {
                 escapeHtml(request.getRequestURI().replaceFirst("^[/\\\\]+", "/")),
                 escapeHtml(request.getContextPath()));
     response.setStatus(problem.status());
-    write(problem.title(), "", mainHtml, request, response);
+    writePage(problem.title(), "", mainHtml, request, response);
   }
 
   /**
@@ -41,23 +41,23 @@ public final class PlainPage {
       String target, String text, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
     String refreshTag = "<meta http-equiv=\"refresh\" content=\"0;url=%s\">\n";
-    String link = "<p class=\"ways\"><a class=\"button\" href=\"%s\">%s</a></p>";
-    write(
+    String linkHtml = "<p class=\"ways\"><a class=\"button\" href=\"%s\">%s</a></p>";
+    writePage(
         text,
         refreshTag.formatted(escapeHtml(target)),
-        link.formatted(escapeHtml(target), escapeHtml(text)),
+        linkHtml.formatted(escapeHtml(target), escapeHtml(text)),
         request,
         response);
   }
 
-  private static void write(
+  private static void writePage(
       String title,
       String headHtml,
       String mainHtml,
       HttpServletRequest request,
       HttpServletResponse response)
       throws IOException {
-    String page =
+    String pageHtml =
         """
         <!DOCTYPE html>
         <html lang="en">
@@ -71,7 +71,7 @@ public final class PlainPage {
         """
             .formatted(headHtml, escapeHtml(title), escapeHtml(request.getContextPath()), mainHtml);
     ProblemWriter.writeBody(
-        "text/html;charset=UTF-8", page.getBytes(StandardCharsets.UTF_8), response);
+        "text/html;charset=UTF-8", pageHtml.getBytes(StandardCharsets.UTF_8), response);
   }
 
   private static String escapeHtml(String text) {

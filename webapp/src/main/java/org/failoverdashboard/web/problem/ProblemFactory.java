@@ -28,7 +28,7 @@ public final class ProblemFactory {
   private static final int MAX_CAUSE_DEPTH = 20;
 
   /** The SQLSTATE of a statement that timed out or was cancelled. */
-  private static final String QUERY_CANCELED = "57014";
+  private static final String QUERY_CANCELED_SQLSTATE = "57014";
 
   private ProblemFactory() {}
 
@@ -123,11 +123,11 @@ public final class ProblemFactory {
   private static Problem fromRestException(WebApplicationException failure) {
     int status = failure.getResponse().getStatus();
     String title = failure.getResponse().getStatusInfo().getReasonPhrase();
-    String kind = title.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
-    return Problem.of(kind, status, title, detail(status, failure));
+    String problemType = title.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
+    return Problem.of(problemType, status, title, detailForStatus(status, failure));
   }
 
-  private static String detail(int status, WebApplicationException failure) {
+  private static String detailForStatus(int status, WebApplicationException failure) {
     return switch (status) {
       case 405 ->
           "This URL does not support the method. The Allow header lists the supported"
@@ -164,6 +164,6 @@ public final class ProblemFactory {
     return failure instanceof SQLTransientException
         || failure instanceof SQLRecoverableException
         || SqlErrors.isOutage(failure)
-        || QUERY_CANCELED.equals(failure.getSQLState());
+        || QUERY_CANCELED_SQLSTATE.equals(failure.getSQLState());
   }
 }

@@ -24,7 +24,7 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
   @Override
   public Response toResponse(Throwable failure) {
     Problem problem =
-        ProblemFactory.of(failure).orElseGet(() -> logInternalError(failure)).at(path());
+        ProblemFactory.of(failure).orElseGet(() -> logInternalError(failure)).at(requestPath());
     Response.ResponseBuilder response =
         Response.status(problem.status()).type(Problem.MEDIA_TYPE).entity(problem);
     if (problem.status() == Response.Status.SERVICE_UNAVAILABLE.getStatusCode()) {
@@ -42,16 +42,16 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
 
   /** What went wrong stays in the log; the answer only says where to look. */
   private Problem logInternalError(Throwable failure) {
-    UUID id = idGenerator.next();
-    LOG.log(Level.ERROR, "Internal error " + id + " while handling " + path(), failure);
+    UUID errorId = idGenerator.next();
+    LOG.log(Level.ERROR, "Internal error " + errorId + " while handling " + requestPath(), failure);
     return Problem.of(
         "internal-error",
         500,
         "Internal server error",
-        "For details, search the server log for " + id + ".");
+        "For details, search the server log for " + errorId + ".");
   }
 
-  private String path() {
+  private String requestPath() {
     return uri.getRequestUri().getRawPath();
   }
 }

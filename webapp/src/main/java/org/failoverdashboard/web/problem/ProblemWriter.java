@@ -10,7 +10,7 @@ import java.io.IOException;
 /** Writes problem responses from servlets and filters, outside JAX-RS. */
 @ApplicationScoped
 public class ProblemWriter {
-  @Inject private ObjectMapper json;
+  @Inject private ObjectMapper jsonMapper;
 
   /** Sends an HTML page to browsers and a problem document to other clients. */
   public void writeNegotiated(
@@ -28,7 +28,7 @@ public class ProblemWriter {
   /** Ends the response with the problem as a document. */
   public void write(Problem problem, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
-    byte[] body = json.writeValueAsBytes(problem.at(request.getRequestURI()));
+    byte[] body = jsonMapper.writeValueAsBytes(problem.at(request.getRequestURI()));
     response.setStatus(problem.status());
     writeBody(Problem.MEDIA_TYPE, body, response);
   }

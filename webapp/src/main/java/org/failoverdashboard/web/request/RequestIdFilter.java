@@ -28,14 +28,14 @@ public class RequestIdFilter extends HttpFilter {
   protected void doFilter(
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws IOException, ServletException {
-    UUID id = parseOrGenerateId(request.getHeader(HEADER));
-    response.setHeader(HEADER, id.toString());
+    UUID requestId = parseOrGenerateId(request.getHeader(HEADER));
+    response.setHeader(HEADER, requestId.toString());
     try {
       CurrentRequest.runWithId(
-          id,
+          requestId,
           () -> {
             LogFields.during(
-                Map.of("request", id.toString()), () -> chain.doFilter(request, response));
+                Map.of("request", requestId.toString()), () -> chain.doFilter(request, response));
             return null;
           });
     } catch (IOException | ServletException | RuntimeException e) {

@@ -6,10 +6,10 @@ public final class Csv {
 
   /** Quotes a cell and prefixes formulas with an apostrophe (OWASP, "CSV Injection"). */
   public static String cell(String text) {
-    boolean formula = !text.isEmpty() && "=+-@\t\r".indexOf(text.charAt(0)) >= 0;
-    String sanitized = formula ? "'" + text : text;
+    boolean looksLikeFormula = !text.isEmpty() && "=+-@\t\r".indexOf(text.charAt(0)) >= 0;
+    String sanitizedText = looksLikeFormula ? "'" + text : text;
     boolean needsNoQuotes =
-        sanitized.chars().noneMatch(c -> c == ',' || c == '"' || c == '\n' || c == '\r');
-    return needsNoQuotes ? sanitized : '"' + sanitized.replace("\"", "\"\"") + '"';
+        sanitizedText.chars().noneMatch(c -> c == ',' || c == '"' || c == '\n' || c == '\r');
+    return needsNoQuotes ? sanitizedText : '"' + sanitizedText.replace("\"", "\"\"") + '"';
   }
 }

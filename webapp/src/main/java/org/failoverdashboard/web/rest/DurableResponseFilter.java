@@ -20,7 +20,7 @@ import org.failoverdashboard.web.problem.ProblemFactory;
  */
 @Provider
 public class DurableResponseFilter implements ContainerRequestFilter, ContainerResponseFilter {
-  private static final String BEFORE = DurableResponseFilter.class.getName();
+  private static final String BARRIER_PROPERTY = DurableResponseFilter.class.getName();
   private static final Set<String> READ_METHODS =
       Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
   private static final int MIN_ERROR_STATUS = 400;
@@ -37,15 +37,15 @@ public class DurableResponseFilter implements ContainerRequestFilter, ContainerR
   @Override
   public void filter(ContainerRequestContext request) {
     if (!READ_METHODS.contains(request.getMethod())) {
-      request.setProperty(BEFORE, barrier.before());
+      request.setProperty(BARRIER_PROPERTY, barrier.before());
     }
   }
 
   @Override
   public void filter(ContainerRequestContext request, ContainerResponseContext response) {
-    if (request.getProperty(BEFORE) instanceof Long before
+    if (request.getProperty(BARRIER_PROPERTY) instanceof Long lostCountBefore
         && response.getStatus() < MIN_ERROR_STATUS
-        && !barrier.awaitDurable(before)) {
+        && !barrier.awaitDurable(lostCountBefore)) {
       Problem problem =
           ProblemFactory.notRecorded().at(request.getUriInfo().getRequestUri().getRawPath());
       response.setStatus(problem.status());

@@ -59,14 +59,14 @@ public class EventsResource {
           @Nullable String correlation,
       @BeanParam PageQuery page) {
     int limit = page.limit();
-    Long before = page.cursorPosition();
-    if (before != null && isPastNewestEvent(before)) {
+    Long cursorPosition = page.cursorPosition();
+    if (cursorPosition != null && isPastNewestEvent(cursorPosition)) {
       throw PageQuery.invalidCursor();
     }
     List<RecordedEvent> events =
         correlation == null
-            ? readEvents(stream, before, limit + 1)
-            : readByCorrelation(parseCorrelationId(correlation), stream, before, limit + 1);
+            ? readEvents(stream, cursorPosition, limit + 1)
+            : readByCorrelation(parseCorrelationId(correlation), stream, cursorPosition, limit + 1);
     return Page.of(
         events.stream().map(EventItem::of).toList(),
         limit,
@@ -117,10 +117,10 @@ public class EventsResource {
   /** A stream that must not be seen is answered as one that there is not. */
   private List<RecordedEvent> readStreamPage(
       String stream, VisibleClusters visibleClusters, @Nullable Long before, int limit) {
-    boolean visible = isVisible(visibleClusters, stream);
-    List<RecordedEvent> page = visible ? log.page(stream, before, limit) : List.of();
-    boolean exists = !page.isEmpty() || before != null || streamExists(stream);
-    if (!visible || !exists) {
+    boolean streamVisible = isVisible(visibleClusters, stream);
+    List<RecordedEvent> page = streamVisible ? log.page(stream, before, limit) : List.of();
+    boolean streamExists = !page.isEmpty() || before != null || streamExists(stream);
+    if (!streamVisible || !streamExists) {
       throw new UnknownStreamException(stream);
     }
     return page;

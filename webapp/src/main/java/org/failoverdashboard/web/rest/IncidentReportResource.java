@@ -104,12 +104,12 @@ public class IncidentReportResource {
               + " /incidents/{id}/report is a printable version.")
   @APIResponse(responseCode = "200", description = "The report")
   public ReportItem report(@PathParam("id") String id) {
-    UUID incident = parseIncidentId(id);
+    UUID incidentId = parseIncidentId(id);
     return reports
-        .report(incident)
+        .report(incidentId)
         .filter(report -> caller.visible().sees(report.incident().cluster()))
         .map(ReportItem::of)
-        .orElseThrow(() -> new UnknownIncidentException(incident));
+        .orElseThrow(() -> new UnknownIncidentException(incidentId));
   }
 
   @POST

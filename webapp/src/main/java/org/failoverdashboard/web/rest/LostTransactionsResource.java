@@ -75,8 +75,8 @@ public class LostTransactionsResource {
           String table,
       @Parameter(description = "csv or sql") @QueryParam("format") @DefaultValue("csv")
           String format) {
-    boolean csv = format.equals("csv");
-    if (!csv && !format.equals("sql")) {
+    boolean csvRequested = format.equals("csv");
+    if (!csvRequested && !format.equals("sql")) {
       throw new InvalidInputException("format", "must be csv or sql, was " + format);
     }
     Incident incident = visibleIncident(id);
@@ -93,24 +93,24 @@ public class LostTransactionsResource {
     StreamingOutput file =
         out -> {
           Writer writer = new BufferedWriter(new OutputStreamWriter(out, UTF_8));
-          if (csv) {
+          if (csvRequested) {
             LostRowsFile.writeCsv(rows, writer);
           } else {
             writer.write(LostRowsSql.script(rows));
           }
           writer.flush();
         };
-    String name = LostRowsFile.fileName(rows, format);
-    return Response.ok(file, (csv ? "text/csv" : "application/sql") + "; charset=utf-8")
-        .header("Content-Disposition", "attachment; filename=\"" + name + "\"")
+    String fileName = LostRowsFile.fileName(rows, format);
+    return Response.ok(file, (csvRequested ? "text/csv" : "application/sql") + "; charset=utf-8")
+        .header("Content-Disposition", "attachment; filename=\"" + fileName + "\"")
         .build();
   }
 
   private Incident visibleIncident(String id) {
-    UUID incident = PathIds.uuid("id", "an incident's", id);
+    UUID incidentId = PathIds.uuid("id", "an incident's", id);
     return incidents
-        .incident(incident)
+        .incident(incidentId)
         .filter(candidate -> caller.visible().sees(candidate.cluster()))
-        .orElseThrow(() -> new UnknownIncidentException(incident));
+        .orElseThrow(() -> new UnknownIncidentException(incidentId));
   }
 }

@@ -16,13 +16,13 @@ public class OpenApiDocument extends HttpServlet {
   @Override
   protected void doGet(HttpServletRequest request, HttpServletResponse response)
       throws IOException {
-    String type = wantsJson(request) ? "json" : "yaml";
+    String fileExtension = wantsJson(request) ? "json" : "yaml";
     try (InputStream document =
-        getServletContext().getResourceAsStream("/openapi/openapi." + type)) {
+        getServletContext().getResourceAsStream("/openapi/openapi." + fileExtension)) {
       if (document == null) {
-        throw new FileNotFoundException("The build does not contain openapi." + type);
+        throw new FileNotFoundException("The build does not contain openapi." + fileExtension);
       }
-      response.setContentType("application/" + type);
+      response.setContentType("application/" + fileExtension);
       document.transferTo(response.getOutputStream());
     }
   }

@@ -24,12 +24,12 @@ import org.eclipse.microprofile.openapi.models.media.Schema;
 public final class OpenApiFilter implements OASFilter {
   static final String API_ROOT = "/api/v1";
 
-  private final Set<Schema> references = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<Schema> schemaReferences = Collections.newSetFromMap(new IdentityHashMap<>());
 
   @Override
   public Schema filterSchema(Schema schema) {
     if (schema.getRef() != null) {
-      references.add(schema);
+      schemaReferences.add(schema);
     }
     return schema;
   }
@@ -37,16 +37,16 @@ public final class OpenApiFilter implements OASFilter {
   @Override
   public void filterOpenAPI(OpenAPI document) {
     document.getPaths().getPathItems().forEach(ProblemResponses::addTo);
-    new SchemaNames(document, load("schema-names.properties")).apply(references);
+    new SchemaNames(document, load("schema-names.properties")).apply(schemaReferences);
     var descriptions = new SchemaDescriptions(load("schema-descriptions.properties"));
     document.getComponents().getSchemas().forEach(descriptions::apply);
     addAliases(document.getPaths());
   }
 
   static Properties load(String resource) {
-    try (InputStream file = OpenApiFilter.class.getResourceAsStream(resource)) {
+    try (InputStream resourceStream = OpenApiFilter.class.getResourceAsStream(resource)) {
       Properties properties = new Properties();
-      properties.load(Objects.requireNonNull(file, resource));
+      properties.load(Objects.requireNonNull(resourceStream, resource));
       return properties;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -54,18 +54,18 @@ public final class OpenApiFilter implements OASFilter {
   }
 
   private static void addAliases(Paths paths) {
-    Map<String, PathItem> items = new TreeMap<>();
+    Map<String, PathItem> itemsByPath = new TreeMap<>();
     paths
         .getPathItems()
         .forEach((path, item) -> {
           String standardPath =
               API_ROOT + PathAliases.toStandard(path.substring(API_ROOT.length()));
-          items.put(standardPath, item);
+          itemsByPath.put(standardPath, item);
           if (!standardPath.equals(path)) {
-            items.put(path, deprecatedCopy(item, standardPath));
+            itemsByPath.put(path, deprecatedCopy(item, standardPath));
           }
         });
-    paths.setPathItems(items);
+    paths.setPathItems(itemsByPath);
   }
 
   private static PathItem deprecatedCopy(PathItem item, String standardPath) {

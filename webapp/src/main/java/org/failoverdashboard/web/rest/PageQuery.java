@@ -39,9 +39,9 @@ public class PageQuery {
 
   static int parseWholeNumber(String field, String text, int max) {
     try {
-      int number = Integer.parseInt(text);
-      if (number >= 1 && number <= max) {
-        return number;
+      int parsedLimit = Integer.parseInt(text);
+      if (parsedLimit >= 1 && parsedLimit <= max) {
+        return parsedLimit;
       }
     } catch (NumberFormatException e) {
       // Answered below as any other number that is none of those allowed.
@@ -75,10 +75,10 @@ public class PageQuery {
    */
   public <T> Page<T> byName(List<T> allItems, Function<T, String> name) {
     int pageSize = limit();
-    String last = cursor == null ? "" : cursor;
-    List<T> remaining =
-        allItems.stream().filter(item -> name.apply(item).compareTo(last) > 0).toList();
-    return Page.of(remaining, pageSize, name);
+    String lastName = cursor == null ? "" : cursor;
+    List<T> remainingItems =
+        allItems.stream().filter(item -> name.apply(item).compareTo(lastName) > 0).toList();
+    return Page.of(remainingItems, pageSize, name);
   }
 
   /**
@@ -109,9 +109,9 @@ public class PageQuery {
       Function<T, C> last,
       Function<T, I> toItem) {
     int pageSize = limit();
-    C before = parseCursor(cursorParser);
-    List<T> rows = pageReader.apply(before, pageSize + 1);
-    if (before != null
+    C parsedCursor = parseCursor(cursorParser);
+    List<T> rows = pageReader.apply(parsedCursor, pageSize + 1);
+    if (parsedCursor != null
         && !rows.isEmpty()
         && pageReader.apply(null, 1).stream()
             .map(last)

@@ -55,33 +55,33 @@ public class PathAliases implements ContainerRequestFilter {
   public void filter(ContainerRequestContext request) {
     UriInfo uri = request.getUriInfo();
     URI requestUri = uri.getRequestUri();
-    URI target = toOriginal(uri.getBaseUri(), requestUri);
-    if (!target.equals(requestUri)) {
-      request.setRequestUri(target);
+    URI originalUri = toOriginal(uri.getBaseUri(), requestUri);
+    if (!originalUri.equals(requestUri)) {
+      request.setRequestUri(originalUri);
     }
   }
 
   /** Returns the URI that the resources declare. Percent-encoding and the query are preserved. */
   static URI toOriginal(URI baseUri, URI requestUri) {
-    String root = baseUri.toString().replaceFirst("/$", "");
-    String uri = requestUri.toString();
-    if (!uri.startsWith(root)) {
+    String baseUrl = baseUri.toString().replaceFirst("/$", "");
+    String requestUrl = requestUri.toString();
+    if (!requestUrl.startsWith(baseUrl)) {
       return requestUri;
     }
-    int query = uri.contains("?") ? uri.indexOf('?') : uri.length();
-    String path = uri.substring(root.length(), query);
+    int queryIndex = requestUrl.contains("?") ? requestUrl.indexOf('?') : requestUrl.length();
+    String path = requestUrl.substring(baseUrl.length(), queryIndex);
     for (Alias alias : ALIASES) {
       path = alias.rewrite(path, alias.original());
     }
-    return URI.create(root + path + uri.substring(query));
+    return URI.create(baseUrl + path + requestUrl.substring(queryIndex));
   }
 
   /** Returns the standard form of a path below {@code /api/v1}. */
   public static String toStandard(String originalPath) {
-    String path = originalPath;
+    String standardPath = originalPath;
     for (Alias alias : ALIASES.reversed()) {
-      path = alias.rewrite(path, alias.standard());
+      standardPath = alias.rewrite(standardPath, alias.standard());
     }
-    return path;
+    return standardPath;
   }
 }

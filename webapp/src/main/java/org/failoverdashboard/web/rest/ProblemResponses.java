@@ -15,23 +15,23 @@ final class ProblemResponses {
   static void addTo(String path, PathItem item) {
     for (Operation operation : item.getOperations().values()) {
       APIResponses responses = operation.getResponses();
-      for (String code : errorCodes(path, operation)) {
-        if (!responses.hasAPIResponse(code)) {
-          responses.addAPIResponse(code, OASFactory.createAPIResponse().ref("Problem"));
+      for (String statusCode : errorCodes(path, operation)) {
+        if (!responses.hasAPIResponse(statusCode)) {
+          responses.addAPIResponse(statusCode, OASFactory.createAPIResponse().ref("Problem"));
         }
       }
     }
   }
 
   private static List<String> errorCodes(String path, Operation operation) {
-    List<String> codes = new ArrayList<>(List.of("400", "401", "403", "429", "503"));
+    List<String> statusCodes = new ArrayList<>(List.of("400", "401", "403", "429", "503"));
     if (path.contains("{")) {
-      codes.add("404");
+      statusCodes.add("404");
     }
     if (hasVersionParameter(operation)) {
-      codes.addAll(List.of("412", "428"));
+      statusCodes.addAll(List.of("412", "428"));
     }
-    return codes;
+    return statusCodes;
   }
 
   private static boolean hasVersionParameter(Operation operation) {

@@ -41,15 +41,15 @@ public class QueryParameterValidator implements ContainerRequestFilter {
         PARAMETERS_BY_METHOD.computeIfAbsent(
             resource.getResourceMethod(), QueryParameterValidator::declaredParameters);
     List<Violation> violations =
-        validate(parameterTypes, context.getUriInfo().getQueryParameters());
+        validateParameters(parameterTypes, context.getUriInfo().getQueryParameters());
     InvalidInputException.throwIfAny(violations);
   }
 
-  static List<Violation> validate(
+  static List<Violation> validateParameters(
       Map<String, Class<?>> parameterTypes, Map<String, List<String>> query) {
     List<Violation> violations = new ArrayList<>();
     query.forEach((name, values) -> {
-      String error = validate(parameterTypes, name, values);
+      String error = validateParameters(parameterTypes, name, values);
       if (error != null) {
         violations.add(new Violation(name, error));
       }
@@ -57,19 +57,19 @@ public class QueryParameterValidator implements ContainerRequestFilter {
     return violations;
   }
 
-  private static @Nullable String validate(
+  private static @Nullable String validateParameters(
       Map<String, Class<?>> parameterTypes, String name, List<String> values) {
-    Class<?> type = parameterTypes.get(name);
-    if (type == null) {
+    Class<?> parameterType = parameterTypes.get(name);
+    if (parameterType == null) {
       return parameterTypes.isEmpty()
           ? "is not a known parameter; this URL accepts no parameters"
           : "is not a known parameter; valid parameters: "
               + String.join(", ", parameterTypes.keySet());
     }
-    if (type == boolean.class) {
+    if (parameterType == boolean.class) {
       return checkPattern("(?i)true|false", "true or false", values);
     }
-    return type == Integer.class
+    return parameterType == Integer.class
         ? checkPattern("[-+]?[0-9]{1,9}", "a whole number of at most 9 digits", values)
         : null;
   }

@@ -31,7 +31,7 @@ public class ReliabilityResource {
   private static final Duration DEFAULT_RANGE = Duration.ofDays(30);
   private static final Duration MIN_RANGE = Duration.ofSeconds(1);
   private static final Duration MAX_RANGE = Duration.ofDays(366);
-  private static final double PERCENT = 100;
+  private static final double PERCENT_SCALE = 100;
 
   @Inject private ReliabilityService reliabilityService;
   @Inject private Time time;
@@ -64,8 +64,8 @@ public class ReliabilityResource {
       throw new InvalidInputException(
           "from", "must be before `to` and before now; the range is empty");
     }
-    Duration span = Duration.between(start, end);
-    if (span.compareTo(MIN_RANGE) < 0 || span.compareTo(MAX_RANGE) > 0) {
+    Duration rangeDuration = Duration.between(start, end);
+    if (rangeDuration.compareTo(MIN_RANGE) < 0 || rangeDuration.compareTo(MAX_RANGE) > 0) {
       throw new InvalidInputException("from", "must be 1 second to 366 days before `to`");
     }
     VisibleClusters visibleClusters = caller.visible();
@@ -80,8 +80,8 @@ public class ReliabilityResource {
     }
     try {
       double percent = Double.parseDouble(value);
-      if (percent > 0 && percent < PERCENT) {
-        return percent / PERCENT;
+      if (percent > 0 && percent < PERCENT_SCALE) {
+        return percent / PERCENT_SCALE;
       }
     } catch (NumberFormatException e) {
       // Answered below as any other number that is none of those allowed.

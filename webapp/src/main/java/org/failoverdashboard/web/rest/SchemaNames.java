@@ -28,39 +28,39 @@ import org.jspecify.annotations.Nullable;
 final class SchemaNames {
   private final OpenAPI document;
   private final Map<String, Schema> schemas;
-  private final Properties usages;
+  private final Properties usagesByName;
 
-  SchemaNames(OpenAPI document, Properties usages) {
+  SchemaNames(OpenAPI document, Properties usagesByName) {
     this.document = document;
-    this.usages = usages;
+    this.usagesByName = usagesByName;
     schemas = new TreeMap<>(document.getComponents().getSchemas());
   }
 
   /** Renames the schemas of the document, and the given references to them. */
   void apply(Set<Schema> references) {
-    Map<String, String> names = new HashMap<>();
-    usages
+    Map<String, String> publishedNames = new HashMap<>();
+    usagesByName
         .stringPropertyNames()
-        .forEach(publishedName -> names.put(generatedName(publishedName), publishedName));
-    Map<String, Schema> renamed = new TreeMap<>();
+        .forEach(publishedName -> publishedNames.put(generatedName(publishedName), publishedName));
+    Map<String, Schema> renamedSchemas = new TreeMap<>();
     schemas.forEach((generatedName, schema) -> {
-      names.putIfAbsent(generatedName, unusedName(generatedName, names));
-      renamed.put(names.get(generatedName), schema);
+      publishedNames.putIfAbsent(generatedName, unusedName(generatedName, publishedNames));
+      renamedSchemas.put(publishedNames.get(generatedName), schema);
     });
-    references.forEach(reference -> reference.setRef(names.get(targetName(reference))));
-    document.getComponents().setSchemas(renamed);
+    references.forEach(reference -> reference.setRef(publishedNames.get(targetName(reference))));
+    document.getComponents().setSchemas(renamedSchemas);
   }
 
-  private static String unusedName(String generatedName, Map<String, String> names) {
-    String name = generatedName;
-    for (int number = 1; names.containsValue(name); number++) {
-      name = generatedName.replaceFirst("\\d+$", "") + number;
+  private static String unusedName(String generatedName, Map<String, String> publishedNames) {
+    String candidateName = generatedName;
+    for (int suffixNumber = 1; publishedNames.containsValue(candidateName); suffixNumber++) {
+      candidateName = generatedName.replaceFirst("\\d+$", "") + suffixNumber;
     }
-    return name;
+    return candidateName;
   }
 
   private String generatedName(String publishedName) {
-    String usage = usages.getProperty(publishedName);
+    String usage = usagesByName.getProperty(publishedName);
     if (usage == null) {
       return publishedName;
     }
@@ -80,13 +80,13 @@ final class SchemaNames {
     }
     return Optional.ofNullable(document.getPaths().getPathItem(OpenApiFilter.API_ROOT + usage[1]))
         .map(item -> item.getOperations().get(HttpMethod.valueOf(usage[0])))
-        .flatMap(operation -> content(operation, usage[2]))
+        .flatMap(operation -> bodyContent(operation, usage[2]))
         .stream()
         .flatMap(content -> content.getMediaTypes().values().stream())
         .map(MediaType::getSchema);
   }
 
-  private static Optional<Content> content(Operation operation, String part) {
+  private static Optional<Content> bodyContent(Operation operation, String part) {
     return part.equals("request")
         ? Optional.ofNullable(operation.getRequestBody()).map(RequestBody::getContent)
         : Optional.ofNullable(operation.getResponses().getAPIResponse(part))

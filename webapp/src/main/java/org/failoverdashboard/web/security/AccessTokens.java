@@ -51,7 +51,7 @@ final class AccessTokens {
   static final String RENEWAL_CLAIM = "renewal";
 
   private static final String TOKEN_TYPE = "JWT";
-  private static final String NAME = "upn";
+  private static final String USERNAME_CLAIM = "upn";
   private static final String GROUPS_CLAIM = "groups";
 
   /**
@@ -59,7 +59,7 @@ final class AccessTokens {
    * 6.1). Base64 adds a third, the header and signature take 184 bytes, and the cookie's name and
    * attributes fewer than 130.
    */
-  private static final int MAX_BYTES = 2_800;
+  private static final int MAX_CLAIMS_BYTES = 2_800;
 
   private static final int MAX_CACHE_SIZE = 10_000;
   private static final Duration CACHE_TTL = Duration.ofMinutes(1);
@@ -104,7 +104,7 @@ final class AccessTokens {
     claims.setAudience(AUDIENCE);
     claims.setJwtId(idGenerator.next().toString());
     claims.setSubject(session.person());
-    claims.setClaim(NAME, session.person());
+    claims.setClaim(USERNAME_CLAIM, session.person());
     claims.setClaim(STAMP_CLAIM, session.stamp());
     claims.setClaim(SESSION_CLAIM, session.id().toString());
     claims.setClaim(SESSION_EXPIRY_CLAIM, session.ends().toEpochMilli());
@@ -112,9 +112,9 @@ final class AccessTokens {
     claims.setIssuedAt(toNumericDate(now));
     claims.setExpirationTime(toNumericDate(end.isBefore(session.ends()) ? end : session.ends()));
     claims.setStringListClaim(GROUPS_CLAIM, List.of());
-    int freeBytes = MAX_BYTES - claims.toJson().getBytes(UTF_8).length;
+    int freeBytes = MAX_CLAIMS_BYTES - claims.toJson().getBytes(UTF_8).length;
     claims.setStringListClaim(GROUPS_CLAIM, groups.truncateTo(freeBytes).names());
-    return sign(claims, keys.signer());
+    return signClaims(claims, keys.signer());
   }
 
   /** Returns a token that passes MicroProfile JWT but names no user and no session. */
@@ -124,10 +124,10 @@ final class AccessTokens {
     claims.setAudience(AUDIENCE);
     claims.setIssuedAt(toNumericDate(now));
     claims.setExpirationTime(toNumericDate(now.plus(TokenSigningKeys.CLOCK_SKEW)));
-    return sign(claims, key);
+    return signClaims(claims, key);
   }
 
-  private static String sign(JwtClaims claims, TokenSigningKey key) {
+  private static String signClaims(JwtClaims claims, TokenSigningKey key) {
     JsonWebSignature signature = new JsonWebSignature();
     signature.setAlgorithmHeaderValue(ALGORITHM);
     signature.setKeyIdHeaderValue(key.id().toString());
@@ -164,13 +164,13 @@ final class AccessTokens {
   }
 
   private Optional<VerifiedToken> verifyCached(String token, Duration gracePeriod) {
-    VerifiedToken cached = cache.getIfPresent(token);
-    if (cached != null) {
-      return Optional.of(cached);
+    VerifiedToken cachedToken = cache.getIfPresent(token);
+    if (cachedToken != null) {
+      return Optional.of(cachedToken);
     }
-    Optional<VerifiedToken> read = verifyUncached(token, gracePeriod);
-    read.ifPresent(verified -> cache.put(token, verified));
-    return read;
+    Optional<VerifiedToken> verifiedToken = verifyUncached(token, gracePeriod);
+    verifiedToken.ifPresent(verified -> cache.put(token, verified));
+    return verifiedToken;
   }
 
   /** Rechecks what may have changed since the signature was verified. */
@@ -188,8 +188,8 @@ final class AccessTokens {
   private Optional<VerifiedToken> verifyUncached(String token, Duration gracePeriod) {
     try {
       JwtContext context = buildConsumer(gracePeriod).process(token);
-      String key = context.getJoseObjects().getFirst().getKeyIdHeaderValue();
-      return parseClaims(context.getJwtClaims(), key);
+      String keyId = context.getJoseObjects().getFirst().getKeyIdHeaderValue();
+      return parseClaims(context.getJwtClaims(), keyId);
     } catch (InvalidJwtException
         | MalformedClaimException
         | IllegalArgumentException invalidToken) {
@@ -282,10 +282,10 @@ final class AccessTokens {
      */
     Groups truncateTo(int bytes) {
       List<String> keptNames = new ArrayList<>();
-      int left = bytes;
+      int remainingBytes = bytes;
       for (String name : names) {
-        left -= name.getBytes(UTF_8).length + OVERHEAD_BYTES;
-        if (left < 0) {
+        remainingBytes -= name.getBytes(UTF_8).length + OVERHEAD_BYTES;
+        if (remainingBytes < 0) {
           break;
         }
         keptNames.add(name);

@@ -124,15 +124,15 @@ public class AuthenticationEvents {
       /** A cross-site request. */
       CROSS_ORIGIN("access.origin.foreign");
 
-      private final String event;
+      private final String eventType;
 
-      Kind(String event) {
-        this.event = event;
+      Kind(String eventType) {
+        this.eventType = eventType;
       }
 
       /** Returns the audit event type. */
       String eventType() {
-        return event;
+        return eventType;
       }
     }
   }

@@ -65,9 +65,9 @@ public class AuthenticationService {
 
   /** Authenticates a request and applies the rate limit. */
   AuthenticationResult identify(HttpServletRequest request, HttpServletResponse response) {
-    String header = request.getHeader("Authorization");
-    if (header != null) {
-      return applyRateLimit(authenticateHeader(header, request), request);
+    String authorizationHeader = request.getHeader("Authorization");
+    if (authorizationHeader != null) {
+      return applyRateLimit(authenticateHeader(authorizationHeader, request), request);
     }
     AuthenticationResult authenticationResult = authenticateCookie(request, response);
     if (authenticationResult instanceof AuthenticationResult.Unauthenticated) {
@@ -112,7 +112,7 @@ public class AuthenticationService {
       return new AuthenticationResult.Throttled(ONE_SECOND);
     }
     AuthenticationResult authenticationResult =
-        AuthenticationResult.of(sessions.renew(request, response));
+        AuthenticationResult.of(sessions.renewSession(request, response));
     return authenticationResult instanceof AuthenticationResult.Authenticated
         ? applyRateLimit(authenticationResult, request)
         : authenticationResult;
@@ -177,13 +177,13 @@ public class AuthenticationService {
   }
 
   private void recordInvalidToken(String description, HttpServletRequest request) {
-    String address = request.getRemoteAddr();
+    String clientAddress = request.getRemoteAddr();
     events.rejected(
         new Rejection(
             Rejection.Kind.INVALID_TOKEN,
             Rejection.UNKNOWN_USER,
-            address,
-            description + " was received from " + address));
+            clientAddress,
+            description + " was received from " + clientAddress));
   }
 
   /**
@@ -203,10 +203,10 @@ public class AuthenticationService {
               Optional<Identity> wallDisplay = authenticateDisplay(user, password);
               return wallDisplay.isPresent() ? wallDisplay : authenticatePassword(user, password);
             });
-    if (authenticationResult instanceof AuthenticationResult.Authenticated(Identity wallDisplay)
-        && wallDisplay.isScreen()) {
+    if (authenticationResult instanceof AuthenticationResult.Authenticated(Identity displayIdentity)
+        && displayIdentity.isScreen()) {
       SessionCookies.SCREEN.write(request, response, password, COOKIE_LIFETIME);
-      events.signedIn(wallDisplay, request.getRemoteAddr());
+      events.signedIn(displayIdentity, request.getRemoteAddr());
     } else if (authenticationResult
         instanceof AuthenticationResult.Authenticated(Identity identity)) {
       beginSession(identity, request, response);

@@ -74,13 +74,13 @@ public class BrowserSessions {
   }
 
   /** Renews the session with the refresh token cookie. Queries the control database. */
-  Optional<Identity> renew(HttpServletRequest request, HttpServletResponse response) {
+  Optional<Identity> renewSession(HttpServletRequest request, HttpServletResponse response) {
     return SessionCookies.REFRESH
         .read(request)
-        .flatMap(refreshToken -> renew(refreshToken, request, response));
+        .flatMap(refreshToken -> renewSession(refreshToken, request, response));
   }
 
-  private Optional<Identity> renew(
+  private Optional<Identity> renewSession(
       String refreshToken, HttpServletRequest request, HttpServletResponse response) {
     return switch (sessionService.renew(refreshToken, BrowserNames.client(request))) {
       case SessionRenewal.Renewed renewal -> continueSession(renewal, request, response);
@@ -146,12 +146,12 @@ public class BrowserSessions {
       Identity user,
       HttpServletRequest request,
       HttpServletResponse response) {
-    Duration left = Duration.between(time.now(), renewal.session().ends());
+    Duration remainingLifetime = Duration.between(time.now(), renewal.session().ends());
     String accessToken =
         tokens.issue(
             new AccessTokens.Payload(renewal.session(), renewal.digest()), Groups.of(user));
-    SessionCookies.ACCESS.write(request, response, accessToken, left);
-    SessionCookies.REFRESH.write(request, response, renewal.refreshToken(), left);
+    SessionCookies.ACCESS.write(request, response, accessToken, remainingLifetime);
+    SessionCookies.REFRESH.write(request, response, renewal.refreshToken(), remainingLifetime);
   }
 
   /** Ends the caller's session and removes its cookies. */
@@ -169,10 +169,10 @@ public class BrowserSessions {
    * used only for display.
    */
   static final class BrowserNames {
-    private static final String UNKNOWN = "unknown";
+    private static final String UNKNOWN_BROWSER = "unknown";
 
     /** Names by marker. Browsers also send each other's markers, so the first match wins. */
-    private static final Map<String, String> BROWSERS = new LinkedHashMap<>();
+    private static final Map<String, String> BROWSER_NAMES = new LinkedHashMap<>();
 
     private static final Map<String, String> SYSTEMS = new LinkedHashMap<>();
 
@@ -181,12 +181,12 @@ public class BrowserSessions {
         Pattern.compile("^([A-Za-z][A-Za-z0-9._-]{0,39})(/| |$)");
 
     static {
-      BROWSERS.put("Edg/", "Edge");
-      BROWSERS.put("OPR/", "Opera");
-      BROWSERS.put("Firefox/", "Firefox");
-      BROWSERS.put("Chrome/", "Chrome");
-      BROWSERS.put("CriOS/", "Chrome");
-      BROWSERS.put("Safari/", "Safari");
+      BROWSER_NAMES.put("Edg/", "Edge");
+      BROWSER_NAMES.put("OPR/", "Opera");
+      BROWSER_NAMES.put("Firefox/", "Firefox");
+      BROWSER_NAMES.put("Chrome/", "Chrome");
+      BROWSER_NAMES.put("CriOS/", "Chrome");
+      BROWSER_NAMES.put("Safari/", "Safari");
       SYSTEMS.put("Android", "Android");
       SYSTEMS.put("iPhone", "iPhone");
       SYSTEMS.put("iPad", "iPad");
@@ -206,10 +206,10 @@ public class BrowserSessions {
     /** Returns a name of at most about 50 characters. */
     static String describeUserAgent(@Nullable String userAgent) {
       String header = userAgent == null ? "" : userAgent;
-      Optional<String> browser = firstMatch(BROWSERS, header);
+      Optional<String> browser = firstMatch(BROWSER_NAMES, header);
       if (browser.isEmpty()) {
-        Matcher product = PRODUCT_PATTERN.matcher(header);
-        return product.find() ? product.group(1) : UNKNOWN;
+        Matcher productMatcher = PRODUCT_PATTERN.matcher(header);
+        return productMatcher.find() ? productMatcher.group(1) : UNKNOWN_BROWSER;
       }
       return browser.get() + firstMatch(SYSTEMS, header).map(system -> " on " + system).orElse("");
     }

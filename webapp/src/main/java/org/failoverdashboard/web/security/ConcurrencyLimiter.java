@@ -17,11 +17,11 @@ public final class ConcurrencyLimiter {
 
   /** Tries to take a slot. After success the caller must call {@link #release}. */
   public synchronized boolean tryAcquire(String caller) {
-    int callerCount = activeByCaller.getOrDefault(caller, 0);
-    if (activeTotal >= maxTotal || callerCount >= maxPerCaller) {
+    int callerActiveCount = activeByCaller.getOrDefault(caller, 0);
+    if (activeTotal >= maxTotal || callerActiveCount >= maxPerCaller) {
       return false;
     }
-    activeByCaller.put(caller, callerCount + 1);
+    activeByCaller.put(caller, callerActiveCount + 1);
     activeTotal++;
     return true;
   }

@@ -64,7 +64,7 @@ public class DashboardAuthenticationMechanism implements HttpAuthenticationMecha
       HttpServletRequest request, HttpServletResponse response, HttpMessageContext context) {
     if (SameOrigin.crossOrigin(request, SessionCookies.hasAny(request))) {
       events.rejected(crossOrigin(request));
-      return refuse(CROSS_ORIGIN, request, response);
+      return refuseRequest(CROSS_ORIGIN, request, response);
     }
     if (!context.isProtected()) {
       return context.doNothing();
@@ -75,34 +75,34 @@ public class DashboardAuthenticationMechanism implements HttpAuthenticationMecha
               RequestIdentity.attach(identity, request), Set.of(SIGNED_IN));
       case AuthenticationResult.Throttled throttled -> {
         response.setHeader("Retry-After", Long.toString(throttled.seconds()));
-        yield refuse(
+        yield refuseRequest(
             ProblemFactory.tooMany(
                 "Wait for the number of seconds in the Retry-After header, then try again."),
             request,
             response);
       }
-      case AuthenticationResult.Expired _ -> refuse(PASSWORD_EXPIRED, request, response);
+      case AuthenticationResult.Expired _ -> refuseRequest(PASSWORD_EXPIRED, request, response);
       case AuthenticationResult.Unauthenticated _ -> requestCredentials(request, response);
     };
   }
 
   private static Rejection crossOrigin(HttpServletRequest request) {
-    String address = request.getRemoteAddr();
+    String clientAddress = request.getRemoteAddr();
     return new Rejection(
         Rejection.Kind.CROSS_ORIGIN,
         Rejection.UNKNOWN_USER,
-        address,
-        "Rejected a cross-site request from " + address);
+        clientAddress,
+        "Rejected a cross-site request from " + clientAddress);
   }
 
   private AuthenticationStatus requestCredentials(
       HttpServletRequest request, HttpServletResponse response) {
     if (isPage(request)) {
-      return redirect(request, response);
+      return redirectToSignIn(request, response);
     }
     addChallenge(request, response);
     boolean anonymous = request.getHeader("Authorization") == null;
-    return refuse(anonymous ? UNAUTHENTICATED : INVALID_CREDENTIALS, request, response);
+    return refuseRequest(anonymous ? UNAUTHENTICATED : INVALID_CREDENTIALS, request, response);
   }
 
   /**
@@ -114,7 +114,7 @@ public class DashboardAuthenticationMechanism implements HttpAuthenticationMecha
     return (pageLoad || formPost) && request.getHeader("Authorization") == null;
   }
 
-  private static AuthenticationStatus redirect(
+  private static AuthenticationStatus redirectToSignIn(
       HttpServletRequest request, HttpServletResponse response) {
     try {
       String query = request.getQueryString() == null ? "" : "?" + request.getQueryString();
@@ -138,7 +138,7 @@ public class DashboardAuthenticationMechanism implements HttpAuthenticationMecha
     }
   }
 
-  private AuthenticationStatus refuse(
+  private AuthenticationStatus refuseRequest(
       Problem problem, HttpServletRequest request, HttpServletResponse response) {
     try {
       problems.write(problem, request, response);
@@ -163,8 +163,8 @@ public class DashboardAuthenticationMechanism implements HttpAuthenticationMecha
      * @param tokenFromCookie whether the request carries an authentication cookie
      */
     static boolean crossOrigin(HttpServletRequest request, boolean tokenFromCookie) {
-      boolean webSocket = "websocket".equalsIgnoreCase(request.getHeader("Upgrade"));
-      if (SAFE_METHODS.contains(request.getMethod()) && !webSocket) {
+      boolean webSocketUpgrade = "websocket".equalsIgnoreCase(request.getHeader("Upgrade"));
+      if (SAFE_METHODS.contains(request.getMethod()) && !webSocketUpgrade) {
         return false;
       }
       String fetchSite = request.getHeader("Sec-Fetch-Site");

@@ -23,7 +23,7 @@ import org.failoverdashboard.web.problem.ProblemWriter;
  */
 public class FormLimitFilter extends HttpFilter {
   private static final long serialVersionUID = 1;
-  private static final int MAX_CONCURRENT = 12;
+  private static final int MAX_CONCURRENT_FORMS = 12;
   private static final int MAX_PER_SENDER = 6;
   private static final int TOO_MANY_REQUESTS = 429;
 
@@ -40,7 +40,7 @@ public class FormLimitFilter extends HttpFilter {
   /** In bytes: an inventory of 1 MiB, where encoding may triple each character. */
   private static final long MAX_AUTHENTICATED_BYTES = 4L << 20;
 
-  private static final String FORM_TYPE = "application/x-www-form-urlencoded";
+  private static final String FORM_CONTENT_TYPE = "application/x-www-form-urlencoded";
   private static final String MULTIPART_PREFIX = "multipart/";
   private static final Problem LENGTH_REQUIRED =
       Problem.of(
@@ -53,12 +53,12 @@ public class FormLimitFilter extends HttpFilter {
           "unsupported-media-type",
           HttpServletResponse.SC_UNSUPPORTED_MEDIA_TYPE,
           "Unsupported Media Type",
-          "Send the form as " + FORM_TYPE + ", uncompressed and without files.");
+          "Send the form as " + FORM_CONTENT_TYPE + ", uncompressed and without files.");
 
   private final transient ConcurrencyLimiter anonymousLimiter =
-      new ConcurrencyLimiter(MAX_CONCURRENT, MAX_PER_SENDER);
+      new ConcurrencyLimiter(MAX_CONCURRENT_FORMS, MAX_PER_SENDER);
   private final transient ConcurrencyLimiter userLimiter =
-      new ConcurrencyLimiter(MAX_CONCURRENT, MAX_PER_SENDER);
+      new ConcurrencyLimiter(MAX_CONCURRENT_FORMS, MAX_PER_SENDER);
   @Inject private transient ProblemWriter problems;
 
   @Override
@@ -103,7 +103,7 @@ public class FormLimitFilter extends HttpFilter {
       }
       Objects.requireNonNull(request.getParameterMap());
       return Optional.empty();
-    } catch (IllegalArgumentException undecodable) {
+    } catch (IllegalArgumentException decodeFailure) {
       return Optional.of(MALFORMED_FORM);
     } finally {
       concurrencyLimiter.release(sender);
@@ -112,9 +112,9 @@ public class FormLimitFilter extends HttpFilter {
 
   /** Ignores the case of the method, as the container does. */
   private static boolean isForm(HttpServletRequest request) {
-    String type = contentType(request);
+    String contentType = contentType(request);
     return request.getMethod().equalsIgnoreCase("POST")
-        && (type.startsWith(FORM_TYPE) || type.startsWith(MULTIPART_PREFIX));
+        && (contentType.startsWith(FORM_CONTENT_TYPE) || contentType.startsWith(MULTIPART_PREFIX));
   }
 
   /**
@@ -129,15 +129,15 @@ public class FormLimitFilter extends HttpFilter {
         || request.getHeader("Content-Encoding") != null) {
       return Optional.of(UNSUPPORTED_TYPE);
     }
-    long length = request.getContentLengthLong();
-    if (length < 0 || request.getHeader("Transfer-Encoding") != null) {
+    long contentLength = request.getContentLengthLong();
+    if (contentLength < 0 || request.getHeader("Transfer-Encoding") != null) {
       return Optional.of(LENGTH_REQUIRED);
     }
     long maxBytes = authenticated ? MAX_AUTHENTICATED_BYTES : MAX_ANONYMOUS_BYTES;
-    return length > maxBytes ? Optional.of(tooLarge(maxBytes)) : Optional.empty();
+    return contentLength > maxBytes ? Optional.of(tooLargeProblem(maxBytes)) : Optional.empty();
   }
 
-  private static Problem tooLarge(long maxBytes) {
+  private static Problem tooLargeProblem(long maxBytes) {
     return Problem.of(
         "request-entity-too-large",
         HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE,
@@ -146,7 +146,7 @@ public class FormLimitFilter extends HttpFilter {
   }
 
   private static String contentType(HttpServletRequest request) {
-    String type = request.getContentType();
-    return type == null ? "" : type.strip().toLowerCase(Locale.ROOT);
+    String contentType = request.getContentType();
+    return contentType == null ? "" : contentType.strip().toLowerCase(Locale.ROOT);
   }
 }

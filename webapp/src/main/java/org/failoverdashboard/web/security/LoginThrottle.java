@@ -140,9 +140,9 @@ final class LoginThrottle {
       List<Counter> counters, CredentialCheck<E> credentialCheck) throws E {
     try {
       Optional<Identity> identity = credentialCheck.verify();
-      counters.forEach(counter -> reset(counter.unverifiedCounter().key()));
+      counters.forEach(counter -> resetCounter(counter.unverifiedCounter().key()));
       if (identity.isPresent()) {
-        reset(counters.getFirst().key());
+        resetCounter(counters.getFirst().key());
       } else {
         counters.forEach(this::recordFailure);
       }
@@ -178,13 +178,13 @@ final class LoginThrottle {
 
   private Duration counterDelay(Counter counter) {
     State state = states.getIfPresent(counter.key());
-    int concurrent = inFlight.getOrDefault(counter.key(), 0);
-    long failures = state == null ? 0 : state.wrong();
-    if (concurrent > 0 && failures + concurrent > counter.rule().free()) {
+    int concurrentAttempts = inFlight.getOrDefault(counter.key(), 0);
+    long failureCount = state == null ? 0 : state.wrong();
+    if (concurrentAttempts > 0 && failureCount + concurrentAttempts > counter.rule().free()) {
       return counter.rule().first();
     }
-    long nanos = state == null ? 0 : state.untilNanos() - time.nanoTime();
-    return nanos > 0 ? Duration.ofNanos(nanos) : Duration.ZERO;
+    long remainingNanos = state == null ? 0 : state.untilNanos() - time.nanoTime();
+    return remainingNanos > 0 ? Duration.ofNanos(remainingNanos) : Duration.ZERO;
   }
 
   private void recordFailure(Counter counter) {
@@ -194,7 +194,7 @@ final class LoginThrottle {
         .compute(counter.key(), (_, before) -> afterFailure(counter, before, sharedFailures));
   }
 
-  private void reset(String key) {
+  private void resetCounter(String key) {
     if (states.getIfPresent(key) != null) {
       states.invalidate(key);
       shared.reset(key);

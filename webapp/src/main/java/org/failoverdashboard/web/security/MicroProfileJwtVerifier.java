@@ -34,16 +34,16 @@ public class MicroProfileJwtVerifier {
     BUSY
   }
 
-  private final Semaphore permits = new Semaphore(MAX_CONCURRENT, true);
-  private final Predicate<String> validator;
+  private final Semaphore verificationPermits = new Semaphore(MAX_CONCURRENT, true);
+  private final Predicate<String> tokenValidator;
   private final Duration maxWait;
 
   public MicroProfileJwtVerifier() {
     this(MicroProfileJwtVerifier::acceptedByLiberty, Duration.ofSeconds(1));
   }
 
-  MicroProfileJwtVerifier(Predicate<String> validator, Duration maxWait) {
-    this.validator = validator;
+  MicroProfileJwtVerifier(Predicate<String> tokenValidator, Duration maxWait) {
+    this.tokenValidator = tokenValidator;
     this.maxWait = maxWait;
   }
 
@@ -55,7 +55,7 @@ public class MicroProfileJwtVerifier {
    */
   Result verify(String token) {
     try {
-      if (!permits.tryAcquire(maxWait.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!verificationPermits.tryAcquire(maxWait.toMillis(), TimeUnit.MILLISECONDS)) {
         return Result.BUSY;
       }
     } catch (InterruptedException e) {
@@ -63,9 +63,9 @@ public class MicroProfileJwtVerifier {
       return Result.BUSY;
     }
     try {
-      return validator.test(token) ? Result.VALID : Result.INVALID;
+      return tokenValidator.test(token) ? Result.VALID : Result.INVALID;
     } finally {
-      permits.release();
+      verificationPermits.release();
     }
   }
 

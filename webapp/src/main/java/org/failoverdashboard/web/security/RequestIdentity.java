@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Attaches the authenticated identity to a request. */
 public final class RequestIdentity {
-  private static final String ATTRIBUTE = RequestIdentity.class.getName();
+  private static final String REQUEST_ATTRIBUTE = RequestIdentity.class.getName();
 
   /** Carries the identity to WebSockets, which outlive the request. */
   private static final class IdentityPrincipal extends CallerPrincipal {
@@ -27,13 +27,13 @@ public final class RequestIdentity {
 
   /** Attaches the identity and returns its container principal. */
   static CallerPrincipal attach(Identity identity, HttpServletRequest request) {
-    request.setAttribute(ATTRIBUTE, identity);
+    request.setAttribute(REQUEST_ATTRIBUTE, identity);
     return new IdentityPrincipal(identity);
   }
 
   /** Returns the request's identity, or empty on a public path. */
   public static Optional<Identity> in(HttpServletRequest request) {
-    return Optional.ofNullable((Identity) request.getAttribute(ATTRIBUTE));
+    return Optional.ofNullable((Identity) request.getAttribute(REQUEST_ATTRIBUTE));
   }
 
   /** Returns the identity as of authentication, or empty if the container created the principal. */

@@ -46,8 +46,8 @@ public final class RequestRateLimiter {
     if (ratePerSecond == 0) {
       return true;
     }
-    Bucket after = buckets.asMap().compute(caller, (_, before) -> takeToken(before));
-    return after.allowed();
+    Bucket updatedBucket = buckets.asMap().compute(caller, (_, before) -> takeToken(before));
+    return updatedBucket.allowed();
   }
 
   /**
@@ -76,11 +76,11 @@ public final class RequestRateLimiter {
 
   private Bucket refill(@Nullable Bucket before) {
     long now = time.nanoTime();
-    double left =
+    double tokensLeft =
         before == null
             ? capacity()
             : before.left() + (now - before.atNanos()) / NANOS_PER_SECOND * ratePerSecond;
-    return new Bucket(Math.min(capacity(), left), now, false);
+    return new Bucket(Math.min(capacity(), tokensLeft), now, false);
   }
 
   private double capacity() {

@@ -18,10 +18,10 @@ enum SessionCookies {
   /** The API key of a wall display. */
   SCREEN("failover_screen");
 
-  private final String label;
+  private final String cookieName;
 
-  SessionCookies(String label) {
-    this.label = label;
+  SessionCookies(String cookieName) {
+    this.cookieName = cookieName;
   }
 
   /** Returns whether the request has any authentication cookie. */
@@ -39,7 +39,7 @@ enum SessionCookies {
     return cookies == null
         ? Optional.empty()
         : Stream.of(cookies)
-            .filter(cookie -> cookie.getName().equals(label))
+            .filter(cookie -> cookie.getName().equals(cookieName))
             .map(Cookie::getValue)
             .findFirst();
   }
@@ -54,7 +54,7 @@ enum SessionCookies {
   }
 
   private Cookie buildCookie(HttpServletRequest request, String value, int seconds) {
-    Cookie cookie = new Cookie(label, value);
+    Cookie cookie = new Cookie(cookieName, value);
     cookie.setHttpOnly(true);
     cookie.setSecure(request.isSecure());
     cookie.setAttribute("SameSite", "Strict");

@@ -26,7 +26,7 @@ final class SharedRateLimiter {
   private final Map<String, Integer> acceptedCounts = new ConcurrentHashMap<>();
 
   /** The totals of all instances at the last exchange. */
-  private Map<String, Long> before = Map.of();
+  private Map<String, Long> previousTotals = Map.of();
 
   /**
    * @param ratePerSecond 0 for no limit
@@ -57,30 +57,30 @@ final class SharedRateLimiter {
     Map<String, Integer> localCounts = drainCounts();
     Map<String, Long> now = counters.addAll(localCounts, COUNTER_TTL);
     now.forEach((key, total) -> {
-      Long previousTotal = before.get(key);
+      Long previousTotal = previousTotals.get(key);
       long remoteCount =
           previousTotal == null ? 0 : total - previousTotal - localCounts.getOrDefault(key, 0);
       if (remoteCount > 0) {
         rate.deduct(key.substring(KEY_PREFIX.length()), remoteCount);
       }
     });
-    before = now;
+    previousTotals = now;
   }
 
   private Map<String, Integer> drainCounts() {
-    Map<String, Integer> drained = new HashMap<>();
+    Map<String, Integer> drainedCounts = new HashMap<>();
     for (String caller : List.copyOf(acceptedCounts.keySet())) {
-      Integer count = acceptedCounts.remove(caller);
-      if (count != null && count * SHARE_THRESHOLD_DIVISOR >= ratePerSecond) {
-        drained.put(KEY_PREFIX + caller, count);
+      Integer acceptedCount = acceptedCounts.remove(caller);
+      if (acceptedCount != null && acceptedCount * SHARE_THRESHOLD_DIVISOR >= ratePerSecond) {
+        drainedCounts.put(KEY_PREFIX + caller, acceptedCount);
       }
     }
     // A caller that was throttled here may continue on another instance.
-    for (String key : before.keySet()) {
+    for (String key : previousTotals.keySet()) {
       if (!rate.isFull(key.substring(KEY_PREFIX.length()))) {
-        drained.putIfAbsent(key, 0);
+        drainedCounts.putIfAbsent(key, 0);
       }
     }
-    return drained;
+    return drainedCounts;
   }
 }

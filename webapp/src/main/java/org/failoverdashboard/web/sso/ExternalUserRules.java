@@ -16,7 +16,7 @@ public final class ExternalUserRules {
    * Directory that are safe in URLs, logs and pages. Liberty rejects {@code #} in a URL even when
    * encoded, and {@code ~} separates the provider's label.
    */
-  private static final Pattern NAME =
+  private static final Pattern USERNAME_PATTERN =
       Pattern.compile(
           "(?=.{1,100}$)[\\p{L}\\p{M}\\p{N}._@+'!^-]+( [\\p{L}\\p{M}\\p{N}._@+'!^-]+)*");
 
@@ -24,9 +24,9 @@ public final class ExternalUserRules {
 
   /** Returns the normalized name, or an empty string if it is invalid. */
   public static String name(String rawName) {
-    String name =
+    String username =
         Normalizer.normalize(rawName.strip(), Normalizer.Form.NFC).toLowerCase(Locale.ROOT);
-    return NAME.matcher(name).matches() ? name : "";
+    return USERNAME_PATTERN.matcher(username).matches() ? username : "";
   }
 
   /** Returns the external user's identity, unless the account is disabled or the name is taken. */

@@ -7,7 +7,7 @@ public final class SignInRefusedException extends Exception {
   private static final long serialVersionUID = 1;
 
   private final SignInRefusal refusal;
-  private final @Nullable String name;
+  private final @Nullable String username;
 
   /**
    * @param detail for the audit event and the log; must not contain secrets or untrusted text
@@ -17,12 +17,12 @@ public final class SignInRefusedException extends Exception {
   }
 
   /**
-   * @param name the username, if it has been verified
+   * @param username the username, if it has been verified
    */
-  public SignInRefusedException(SignInRefusal refusal, String detail, @Nullable String name) {
+  public SignInRefusedException(SignInRefusal refusal, String detail, @Nullable String username) {
     super(detail);
     this.refusal = refusal;
-    this.name = name;
+    this.username = username;
   }
 
   public SignInRefusal refusal() {
@@ -30,7 +30,7 @@ public final class SignInRefusedException extends Exception {
   }
 
   public @Nullable String name() {
-    return name;
+    return username;
   }
 
   public String detail() {

@@ -60,11 +60,11 @@ public final class BackgroundHibernate extends HibernatePersistenceProvider {
                 switch (method.getName()) {
                   case "equals" -> factory == arguments[0];
                   case "hashCode" -> System.identityHashCode(factory);
-                  default -> delegate(factoryFuture, method, arguments);
+                  default -> invokeOnFactory(factoryFuture, method, arguments);
                 });
   }
 
-  private static @Nullable Object delegate(
+  private static @Nullable Object invokeOnFactory(
       CompletableFuture<EntityManagerFactory> factoryFuture,
       Method method,
       Object @Nullable [] arguments)

@@ -44,10 +44,10 @@ class ControlDatabaseFailoverDetector {
           .formatted(READ_ONLY_SQLSTATE);
 
   @Resource(lookup = "jdbc/control", shareable = false)
-  private DataSource pool;
+  private DataSource pooledDataSource;
 
   @Resource(lookup = "jdbc/control-unpooled", shareable = false)
-  private DataSource unpooled;
+  private DataSource unpooledDataSource;
 
   @Inject private ControlDatabase database;
 
@@ -63,15 +63,15 @@ class ControlDatabaseFailoverDetector {
       return List.of();
     }
     return List.of(
-        new PeriodicTask("check-control-timeline", Duration.ofSeconds(seconds), this::check)
+        new PeriodicTask("check-control-timeline", Duration.ofSeconds(seconds), this::checkTimeline)
             .atStartup()
             .when(database::migrated));
   }
 
-  private void check() throws SQLException {
-    String before = lastTimeline == null ? queryTimeline(pool) : lastTimeline;
-    String now = queryTimeline(unpooled);
-    if (now != null && !now.equals(before)) {
+  private void checkTimeline() throws SQLException {
+    String previousTimeline = lastTimeline == null ? queryTimeline(pooledDataSource) : lastTimeline;
+    String now = queryTimeline(unpooledDataSource);
+    if (now != null && !now.equals(previousTimeline)) {
       evictSessions();
       LOG.log(
           Level.WARNING,
@@ -80,7 +80,7 @@ class ControlDatabaseFailoverDetector {
               + " Make sure that it is stopped.",
           Long.toString(Long.parseLong(now, 16)));
     }
-    lastTimeline = now == null ? before : now;
+    lastTimeline = now == null ? previousTimeline : now;
   }
 
   private static @Nullable String queryTimeline(DataSource server) throws SQLException {
@@ -89,7 +89,7 @@ class ControlDatabaseFailoverDetector {
 
   private void evictSessions() throws SQLException {
     try {
-      Sql.execute(pool, EVICT_SESSIONS_SQL);
+      Sql.execute(pooledDataSource, EVICT_SESSIONS_SQL);
     } catch (SQLException failure) {
       if (!READ_ONLY_SQLSTATE.equals(failure.getSQLState())) {
         throw failure;

@@ -54,10 +54,10 @@ public class ControlDatabaseMigrator {
    * SQLSTATE insufficient_privilege. Since PostgreSQL 15, only the owner can create tables in a new
    * database.
    */
-  private static final String INSUFFICIENT_PRIVILEGE = "42501";
+  private static final String NO_PRIVILEGE_SQLSTATE = "42501";
 
   /** SQLSTATE lock_not_available, raised by the timeout in {@code beforeEachMigrate.sql}. */
-  private static final String LOCK_NOT_AVAILABLE = "55P03";
+  private static final String LOCK_NOT_AVAILABLE_SQLSTATE = "55P03";
 
   /**
    * Filtered, because this class reports the errors. The strong reference keeps the filter alive.
@@ -76,10 +76,10 @@ public class ControlDatabaseMigrator {
   private ManagedThreadFactory threads;
 
   @Resource(lookup = "jdbc/control", shareable = false)
-  private DataSource database;
+  private DataSource appDataSource;
 
   @Resource(lookup = "jdbc/control-owner", shareable = false)
-  private DataSource owner;
+  private DataSource ownerDataSource;
 
   @Inject
   @Setting.Value(Setting.HISTORY_KEEP_EVENTS_DAYS)
@@ -106,22 +106,22 @@ public class ControlDatabaseMigrator {
 
     @Override
     public Enumeration<URL> getResources(String name) throws IOException {
-      List<URL> directories = new ArrayList<>();
-      for (URL marker : Collections.list(super.getResources(name + MARKER_FILE))) {
-        directories.add(URI.create(marker.toString().replace(MARKER_FILE, "")).toURL());
+      List<URL> scriptDirectories = new ArrayList<>();
+      for (URL markerUrl : Collections.list(super.getResources(name + MARKER_FILE))) {
+        scriptDirectories.add(URI.create(markerUrl.toString().replace(MARKER_FILE, "")).toURL());
       }
-      return directories.isEmpty()
+      return scriptDirectories.isEmpty()
           ? super.getResources(name)
-          : Collections.enumeration(directories);
+          : Collections.enumeration(scriptDirectories);
     }
   }
 
   @PostConstruct
   void start() {
-    Thread worker = threads.newThread(this::run);
-    worker.setName("control-database-migration");
-    worker.start();
-    thread = worker;
+    Thread migrationThread = threads.newThread(this::run);
+    migrationThread.setName("control-database-migration");
+    migrationThread.start();
+    thread = migrationThread;
   }
 
   @PreDestroy
@@ -133,8 +133,8 @@ public class ControlDatabaseMigrator {
 
   private void run() {
     try {
-      for (long failures = 1; !tryMigrate(); failures++) {
-        time.sleep(RETRY_BACKOFF.delay(failures));
+      for (long failureCount = 1; !tryMigrate(); failureCount++) {
+        time.sleep(RETRY_BACKOFF.delay(failureCount));
       }
       state.markReady();
       ready.fire(new ControlDatabaseReady());
@@ -147,7 +147,7 @@ public class ControlDatabaseMigrator {
     try {
       // Liberty's threads do not always carry the application's class loader.
       ClassLoader scriptLoader = new Scripts(ControlDatabaseMigrator.class.getClassLoader());
-      Flyway flyway = Flyway.configure(scriptLoader).dataSource(owner).load();
+      Flyway flyway = Flyway.configure(scriptLoader).dataSource(ownerDataSource).load();
       if (Stream.of(flyway.info().all())
           .anyMatch(migration -> migration.getState() == MigrationState.FUTURE_SUCCESS)) {
         state.markFailed(
@@ -156,13 +156,13 @@ public class ControlDatabaseMigrator {
         return false;
       }
       flyway.migrate();
-      new ControlDatabaseSetup(owner, database).apply(retentionDays);
+      new ControlDatabaseSetup(ownerDataSource, appDataSource).apply(retentionDays);
       return true;
     } catch (FlywaySqlUnableToConnectToDbException unreachable) {
       state.markWaiting("The control database cannot be reached: " + describeFailure(unreachable));
       reportOutage(rootCause(unreachable));
     } catch (FlywayException failure) {
-      if (hasSqlState(LOCK_NOT_AVAILABLE, rootCause(failure))) {
+      if (hasSqlState(LOCK_NOT_AVAILABLE_SQLSTATE, rootCause(failure))) {
         state.markWaiting(
             "The control database's tables are in use, for example by a backup. The"
                 + " migration continues when the locks are released.");
@@ -197,21 +197,21 @@ public class ControlDatabaseMigrator {
   }
 
   private static Throwable rootCause(Throwable failure) {
-    Throwable root = failure;
-    while (root.getCause() != null) {
-      root = root.getCause();
+    Throwable rootCause = failure;
+    while (rootCause.getCause() != null) {
+      rootCause = rootCause.getCause();
     }
-    return root;
+    return rootCause;
   }
 
-  private static boolean hasSqlState(String state, Throwable root) {
-    return root instanceof SQLException sql && state.equals(sql.getSQLState());
+  private static boolean hasSqlState(String state, Throwable rootCause) {
+    return rootCause instanceof SQLException sql && state.equals(sql.getSQLState());
   }
 
   private static String describeFailure(Throwable failure) {
-    Throwable root = rootCause(failure);
-    String message = String.valueOf(root.getMessage()).lines().findFirst().orElse("");
-    return hasSqlState(INSUFFICIENT_PRIVILEGE, root)
+    Throwable rootCause = rootCause(failure);
+    String message = String.valueOf(rootCause.getMessage()).lines().findFirst().orElse("");
+    return hasSqlState(NO_PRIVILEGE_SQLSTATE, rootCause)
         ? message + ". Set FAILOVER_DB_USER or FAILOVER_DB_OWNER_USER to the owner of the database."
         : message;
   }

@@ -23,27 +23,27 @@ public class ControlDatabaseState implements ControlDatabase {
 
   @Override
   public void reportAvailable() {
-    transition(before -> isMigrated(before) ? AVAILABLE : before);
+    updateStatus(before -> isMigrated(before) ? AVAILABLE : before);
   }
 
   @Override
   public void reportUnavailable(String reason) {
-    transition(before -> isMigrated(before) ? new Status(State.UNREACHABLE, reason) : before);
+    updateStatus(before -> isMigrated(before) ? new Status(State.UNREACHABLE, reason) : before);
   }
 
   void markWaiting(String reason) {
-    transition(_ -> new Status(State.WAITING, reason));
+    updateStatus(_ -> new Status(State.WAITING, reason));
   }
 
   void markFailed(String reason) {
-    transition(_ -> new Status(State.FAILED, reason));
+    updateStatus(_ -> new Status(State.FAILED, reason));
   }
 
   void markReady() {
-    transition(_ -> AVAILABLE);
+    updateStatus(_ -> AVAILABLE);
   }
 
-  private synchronized void transition(UnaryOperator<Status> change) {
+  private synchronized void updateStatus(UnaryOperator<Status> change) {
     Status before = current;
     current = change.apply(before);
     // What keeps the tables from being made may be one thing after the other.

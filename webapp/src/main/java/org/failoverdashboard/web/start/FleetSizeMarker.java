@@ -22,11 +22,11 @@ class FleetSizeMarker {
   /** Without the second compiler so many take about half a core (docs/reference/performance.md). */
   static final int MAX_SMALL_FLEET = 50;
 
-  private final Path file;
+  private final Path markerFile;
   private final boolean tunedForSmall;
 
   /** The last value written to the file. It avoids a write on every inventory change. */
-  private @Nullable Boolean lastSmall;
+  private @Nullable Boolean lastSmallFleet;
 
   /** Liberty names its directory, and {@code small-fleet.options} says that it was read. */
   FleetSizeMarker() {
@@ -34,7 +34,7 @@ class FleetSizeMarker {
   }
 
   FleetSizeMarker(String directory, boolean tunedForSmall) {
-    this.file = Path.of(directory, "small-fleet");
+    this.markerFile = Path.of(directory, "small-fleet");
     this.tunedForSmall = tunedForSmall;
   }
 
@@ -44,10 +44,10 @@ class FleetSizeMarker {
 
   void updateMarker(int servers) {
     boolean smallFleet = servers <= MAX_SMALL_FLEET;
-    if (lastSmall != null && lastSmall == smallFleet) {
+    if (lastSmallFleet != null && lastSmallFleet == smallFleet) {
       return;
     }
-    lastSmall = smallFleet;
+    lastSmallFleet = smallFleet;
     if (tunedForSmall && !smallFleet) {
       LOG.log(
           Level.WARNING,
@@ -59,9 +59,9 @@ class FleetSizeMarker {
     }
     try {
       if (smallFleet) {
-        Files.writeString(file, "At most " + MAX_SMALL_FLEET + " servers are monitored.\n");
+        Files.writeString(markerFile, "At most " + MAX_SMALL_FLEET + " servers are monitored.\n");
       } else {
-        Files.deleteIfExists(file);
+        Files.deleteIfExists(markerFile);
       }
     } catch (IOException failure) {
       LOG.log(

@@ -47,35 +47,35 @@ public class SettingValues {
   @Produces
   @Setting.Value(Setting.CONF)
   String text(InjectionPoint point) {
-    return value(String.class, point);
+    return injectedValue(String.class, point);
   }
 
   @Produces
   @Setting.Value(Setting.CONF)
   Integer number(InjectionPoint point) {
-    return value(Integer.class, point);
+    return injectedValue(Integer.class, point);
   }
 
   @Produces
   @Setting.Value(Setting.CONF)
   Boolean flag(InjectionPoint point) {
-    return value(Boolean.class, point);
+    return injectedValue(Boolean.class, point);
   }
 
   @Produces
   @Setting.Value(Setting.CONF)
   Duration duration(InjectionPoint point) {
-    return value(Duration.class, point);
+    return injectedValue(Duration.class, point);
   }
 
   @Produces
   @Setting.Value(Setting.CONF)
   @SuppressWarnings("unchecked")
   List<String> list(InjectionPoint point) {
-    return optionalText(point).isEmpty() ? List.of() : value(List.class, point);
+    return optionalText(point).isEmpty() ? List.of() : injectedValue(List.class, point);
   }
 
-  private <T> T value(Class<T> type, InjectionPoint point) {
+  private <T> T injectedValue(Class<T> type, InjectionPoint point) {
     Setting setting = settings(point).findFirst().orElseThrow();
     return setting.parse(type, configuredValue(setting));
   }

@@ -33,42 +33,42 @@ record CsvRow(int line, List<String> cells, boolean open) {
     List<CsvRow> rows = new ArrayList<>();
     List<String> cells = new ArrayList<>();
     StringBuilder cell = new StringBuilder();
-    boolean quoted = false;
-    int line = 1;
+    boolean inQuotes = false;
+    int lineNumber = 1;
     int startLine = 1;
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (c == '\n') {
-        line++;
+        lineNumber++;
       }
-      if (quoted) {
+      if (inQuotes) {
         boolean escapedQuote = c == '"' && i + 1 < text.length() && text.charAt(i + 1) == '"';
         if (c == '"' && !escapedQuote) {
-          quoted = false;
+          inQuotes = false;
         } else {
           cell.append(c);
           i += escapedQuote ? 1 : 0;
         }
       } else if (c == '"' && cell.toString().isBlank()) {
-        quoted = true;
+        inQuotes = true;
       } else if (c == separator) {
-        cells.add(takeStripped(cell));
+        cells.add(takeStrippedCell(cell));
       } else if (c == '\n') {
-        cells.add(takeStripped(cell));
+        cells.add(takeStrippedCell(cell));
         rows.add(new CsvRow(startLine, cells, false));
         cells = new ArrayList<>();
-        startLine = line;
+        startLine = lineNumber;
       } else {
         cell.append(c);
       }
     }
-    cells.add(takeStripped(cell));
-    rows.add(new CsvRow(startLine, cells, quoted));
+    cells.add(takeStrippedCell(cell));
+    rows.add(new CsvRow(startLine, cells, inQuotes));
     return rows;
   }
 
   /** Also of what no eye sees and {@link String#strip} leaves, such as no-break spaces. */
-  private static String takeStripped(StringBuilder cell) {
+  private static String takeStrippedCell(StringBuilder cell) {
     String text = cell.toString().replaceAll("^[\\p{Z}\\p{C}]+|[\\p{Z}\\p{C}]+$", "");
     cell.setLength(0);
     return text;

@@ -45,7 +45,7 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 
   /** What an empty cell means for a new node. */
-  private static final Map<ServerListColumn, Object> DEFAULTS =
+  private static final Map<ServerListColumn, Object> COLUMN_DEFAULTS =
       Map.of(ServerListColumn.PORT, 5432, ServerListColumn.DATABASE, "postgres");
 
   private static final String SEPARATORS = ",;\t|";
@@ -66,7 +66,7 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
           Map.entry("hot standby", "standby"),
           Map.entry("read replica", "standby"));
 
-  private static final Map<String, Boolean> BOOLEANS =
+  private static final Map<String, Boolean> BOOLEAN_ALIASES =
       Map.of(
           "true", true, "yes", true, "x", true, "1", true, "false", false, "no", false, "0", false);
 
@@ -111,12 +111,12 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
                         + " and host. Valid columns: "
                         + ServerListColumn.listNames()));
     List<Violation> violations = new ArrayList<>();
-    Map<String, List<NodeForm>> clusters = new LinkedHashMap<>();
+    Map<String, List<NodeForm>> nodesByCluster = new LinkedHashMap<>();
     Map<String, RegionForm> regions = new LinkedHashMap<>();
     List<Gap> gaps = new ArrayList<>();
     Map<String, Integer> lines = new HashMap<>();
-    Map<String, Integer> lineNumbers = new HashMap<>();
-    Map<ServerListColumn, Object> previousValues = new EnumMap<>(DEFAULTS);
+    Map<String, Integer> clusterIndexes = new HashMap<>();
+    Map<ServerListColumn, Object> previousValues = new EnumMap<>(COLUMN_DEFAULTS);
     for (CsvRow row : sheet.rows()) {
       if (row.open()) {
         violations.add(new Violation("", "(line " + row.line() + ") has an unclosed quote"));
@@ -131,17 +131,17 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
       } else if (!row.isEmpty()) {
         Cells cells = new Cells(row, sheet.columns(), violations);
         cells
-            .region()
+            .parseRegion()
             .filter(region -> regions.putIfAbsent(region.code() + "", region) == null)
             .ifPresent(_ -> lines.put("regions[%d]".formatted(regions.size() - 1), row.line()));
         String cluster = requireNonNullElse(cells.name(ServerListColumn.CLUSTER), "");
-        NodeForm node = cells.node();
-        List<NodeForm> nodes = clusters.computeIfAbsent(cluster, name -> new ArrayList<>());
+        NodeForm node = cells.parseNode();
+        List<NodeForm> nodes = nodesByCluster.computeIfAbsent(cluster, name -> new ArrayList<>());
         nodes.add(node);
-        lineNumbers.putIfAbsent(cluster, lineNumbers.size());
-        String path = "clusters[%d]".formatted(lineNumbers.get(cluster));
-        lines.putIfAbsent(path, row.line());
-        lines.put(path + ".nodes[%d]".formatted(nodes.size() - 1), row.line());
+        clusterIndexes.putIfAbsent(cluster, clusterIndexes.size());
+        String clusterPath = "clusters[%d]".formatted(clusterIndexes.get(cluster));
+        lines.putIfAbsent(clusterPath, row.line());
+        lines.put(clusterPath + ".nodes[%d]".formatted(nodes.size() - 1), row.line());
         Stream.of(
                 cells.findGap(ServerListColumn.PORT, node.port(), previousValues),
                 cells.findGap(ServerListColumn.DATABASE, node.database(), previousValues))
@@ -149,14 +149,14 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
             .forEach(gap -> gaps.add(new Gap(cluster, node.name() + "", gap)));
       }
     }
-    if (clusters.isEmpty()) {
+    if (nodesByCluster.isEmpty()) {
       violations.add(new Violation("", "There is no server below the headers."));
     }
     InvalidInputException.throwIfAny(violations);
     return new CsvServerList(
         new InventoryForm(
             regions.isEmpty() ? null : List.copyOf(regions.values()),
-            clusters.entrySet().stream()
+            nodesByCluster.entrySet().stream()
                 .map(cluster ->
                     new ClusterForm(cluster.getKey(), null, null, null, cluster.getValue()))
                 .toList()),
@@ -176,28 +176,28 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
 
   private Violation withLineNumber(Violation violation) {
     Matcher matcher = FIELD_PATH_PATTERN.matcher(violation.field());
-    Integer line = matcher.matches() ? lines.get(matcher.group(1)) : null;
-    if (line == null) {
+    Integer lineNumber = matcher.matches() ? lines.get(matcher.group(1)) : null;
+    if (lineNumber == null) {
       return violation;
     }
-    String prefix = "(line " + line + ") ";
+    String linePrefix = "(line " + lineNumber + ") ";
     if (!matcher.group(2).equals("name") || !matcher.group(1).startsWith("clusters")) {
-      return new Violation(matcher.group(2), prefix + violation.reason());
+      return new Violation(matcher.group(2), linePrefix + violation.reason());
     }
-    List<Integer> indexes =
+    List<Integer> pathIndexes =
         Pattern.compile("\\d+")
             .matcher(matcher.group(1))
             .results()
             .map(it -> Integer.valueOf(it.group()))
             .toList();
-    ClusterForm cluster = Objects.requireNonNull(inventory.clusters()).get(indexes.getFirst());
-    return indexes.size() == 1
-        ? new Violation("cluster", prefix + "'" + cluster.name() + "' " + violation.reason())
+    ClusterForm cluster = Objects.requireNonNull(inventory.clusters()).get(pathIndexes.getFirst());
+    return pathIndexes.size() == 1
+        ? new Violation("cluster", linePrefix + "'" + cluster.name() + "' " + violation.reason())
         : new Violation(
             "node",
-            prefix
+            linePrefix
                 + "'"
-                + Objects.requireNonNull(cluster.nodes()).get(indexes.getLast()).name()
+                + Objects.requireNonNull(cluster.nodes()).get(pathIndexes.getLast()).name()
                 + "' "
                 + violation.reason());
   }
@@ -209,12 +209,12 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
    * @throws InvalidInputException with each gap in the row of a new node
    */
   public InventoryForm mergeInto(InventoryForm existing) {
-    Map<String, ClusterForm> clusters = indexBy(ClusterForm::name, existing.clusters());
+    Map<String, ClusterForm> clustersByName = indexBy(ClusterForm::name, existing.clusters());
     Map<String, RegionForm> regions = indexBy(RegionForm::code, existing.regions());
     List<Violation> violations =
         gaps.stream()
             .filter(gap -> {
-              ClusterForm cluster = clusters.getOrDefault(gap.cluster(), EMPTY_CLUSTER);
+              ClusterForm cluster = clustersByName.getOrDefault(gap.cluster(), EMPTY_CLUSTER);
               return !indexBy(NodeForm::name, cluster.nodes()).containsKey(gap.node());
             })
             .map(Gap::violation)
@@ -227,7 +227,7 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
                 .map(region -> merge(regions.get(region.code() + ""), region))
                 .toList(),
         requireNonNullElse(inventory.clusters(), List.<ClusterForm>of()).stream()
-            .map(cluster -> merge(clusters.get(cluster.name() + ""), cluster))
+            .map(cluster -> merge(clustersByName.get(cluster.name() + ""), cluster))
             .toList());
   }
 
@@ -250,37 +250,37 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
   }
 
   private static ClusterForm merge(@Nullable ClusterForm existing, ClusterForm cluster) {
-    ClusterForm before = requireNonNullElse(existing, EMPTY_CLUSTER);
-    Map<String, NodeForm> nodes = indexBy(NodeForm::name, before.nodes());
+    ClusterForm previousCluster = requireNonNullElse(existing, EMPTY_CLUSTER);
+    Map<String, NodeForm> nodesByName = indexBy(NodeForm::name, previousCluster.nodes());
     return new ClusterForm(
         cluster.name(),
-        before.policy(),
+        previousCluster.policy(),
         null,
-        before.tags(),
+        previousCluster.tags(),
         requireNonNullElse(cluster.nodes(), List.<NodeForm>of()).stream()
-            .map(node -> merge(nodes.get(node.name() + ""), node))
+            .map(node -> merge(nodesByName.get(node.name() + ""), node))
             .toList());
   }
 
   private static NodeForm merge(@Nullable NodeForm existing, NodeForm node) {
-    NodeForm before = requireNonNullElse(existing, EMPTY_NODE);
+    NodeForm previousNode = requireNonNullElse(existing, EMPTY_NODE);
     boolean hasPassword = node.password() != null || node.passwordReference() != null;
     return new NodeForm(
         node.name(),
-        orPrevious(node.region(), before.region()),
-        orPrevious(node.role(), before.role()),
-        orPrevious(node.host(), orPrevious(before.host(), node.name())),
-        orPrevious(node.port(), before.port()),
-        orPrevious(node.replicationHost(), before.replicationHost()),
-        orPrevious(node.replicationPort(), before.replicationPort()),
-        orPrevious(node.promotion(), before.promotion()),
-        orPrevious(node.priority(), before.priority()),
+        orPrevious(node.region(), previousNode.region()),
+        orPrevious(node.role(), previousNode.role()),
+        orPrevious(node.host(), orPrevious(previousNode.host(), node.name())),
+        orPrevious(node.port(), previousNode.port()),
+        orPrevious(node.replicationHost(), previousNode.replicationHost()),
+        orPrevious(node.replicationPort(), previousNode.replicationPort()),
+        orPrevious(node.promotion(), previousNode.promotion()),
+        orPrevious(node.priority(), previousNode.priority()),
         node.maintenance(),
-        orPrevious(node.database(), before.database()),
-        orPrevious(node.user(), before.user()),
+        orPrevious(node.database(), previousNode.database()),
+        orPrevious(node.user(), previousNode.user()),
         node.password(),
-        hasPassword ? node.passwordReference() : before.passwordReference(),
-        hasPassword ? null : before.passwordStored());
+        hasPassword ? node.passwordReference() : previousNode.passwordReference(),
+        hasPassword ? null : previousNode.passwordStored());
   }
 
   private static <T> @Nullable T orPrevious(@Nullable T value, @Nullable T before) {
@@ -288,10 +288,10 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
   }
 
   private static Optional<Sheet> parseSheet(String text) {
-    String lines = text.replaceAll("\r\n?", "\n");
+    String normalizedText = text.replaceAll("\r\n?", "\n");
     return SEPARATORS
         .chars()
-        .mapToObj(separator -> CsvRow.parse(lines, (char) separator))
+        .mapToObj(separator -> CsvRow.parse(normalizedText, (char) separator))
         .flatMap(rows -> findHeader(rows).stream())
         .findFirst();
   }
@@ -316,7 +316,7 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
 
   /** One that is not known may be a word for something that would be left out unseen. */
   private static Map<ServerListColumn, Integer> parseColumns(CsvRow headers) {
-    Map<ServerListColumn, Integer> columns = new EnumMap<>(ServerListColumn.class);
+    Map<ServerListColumn, Integer> columnIndexes = new EnumMap<>(ServerListColumn.class);
     List<Violation> violations = new ArrayList<>();
     for (int i = 0; i < headers.cells().size(); i++) {
       String header = headers.cell(i);
@@ -328,21 +328,21 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
                 header,
                 line + "is not a known column; valid columns: " + ServerListColumn.listNames()));
       } else if (column != null
-          && columns.putIfAbsent(column, i) != null
+          && columnIndexes.putIfAbsent(column, i) != null
           && column != ServerListColumn.REMARK) {
         violations.add(new Violation(header, line + "duplicates another column"));
       }
     }
     InvalidInputException.throwIfAny(violations);
-    return columns;
+    return columnIndexes;
   }
 
   /** One row under its headers. */
   private record Cells(CsvRow row, Map<ServerListColumn, Integer> columns, List<Violation> wrong) {
 
     private @Nullable String text(ServerListColumn column) {
-      Integer index = columns.get(column);
-      String text = index == null ? "" : row.cell(index);
+      Integer columnIndex = columns.get(column);
+      String text = columnIndex == null ? "" : row.cell(columnIndex);
       return text.isEmpty() ? null : text;
     }
 
@@ -375,14 +375,14 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
       if (value != null) {
         previousValues.put(column, value);
       }
-      Object last = previousValues.get(column);
-      return text(column) != null || Objects.equals(last, DEFAULTS.get(column))
+      Object previousValue = previousValues.get(column);
+      return text(column) != null || Objects.equals(previousValue, COLUMN_DEFAULTS.get(column))
           ? Optional.empty()
           : Optional.of(
               violation(
                   column,
                   "is empty below %s. Fill in every cell, including merged cells; the default is %s"
-                      .formatted(last, DEFAULTS.get(column))));
+                      .formatted(previousValue, COLUMN_DEFAULTS.get(column))));
     }
 
     /** As spreadsheets show whole numbers: 5432, 5,432 or 5432.00. */
@@ -391,11 +391,11 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
       if (text == null) {
         return null;
       }
-      String normalized =
+      String normalizedText =
           text.replaceFirst("^(-?\\d{1,3})[.,'\u2019 \u00A0\u202F](\\d{3})(?:[.,]0+)?$", "$1$2")
               .replaceFirst("[.,]0+$", "");
-      if (normalized.matches("-?\\d{1,9}")) {
-        return Integer.valueOf(normalized);
+      if (normalizedText.matches("-?\\d{1,9}")) {
+        return Integer.valueOf(normalizedText);
       }
       addViolation(column, "must be a whole number, was " + text);
       return null;
@@ -407,9 +407,9 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
       if (text == null) {
         return null;
       }
-      String normalized = text.replace(',', '.').replace('\u2212', '-');
-      if (normalized.matches("[-+]?\\d{1,3}(\\.\\d+)?([eE][-+]?\\d{1,2})?")) {
-        return Double.valueOf(normalized);
+      String normalizedText = text.replace(',', '.').replace('\u2212', '-');
+      if (normalizedText.matches("[-+]?\\d{1,3}(\\.\\d+)?([eE][-+]?\\d{1,2})?")) {
+        return Double.valueOf(normalizedText);
       }
       addViolation(column, "must be degrees such as 50.11, was " + text);
       return null;
@@ -417,19 +417,19 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
 
     private @Nullable Boolean parseBoolean(ServerListColumn column) {
       String text = text(column);
-      Boolean value = text == null ? null : BOOLEANS.get(text.toLowerCase(Locale.ROOT));
+      Boolean value = text == null ? null : BOOLEAN_ALIASES.get(text.toLowerCase(Locale.ROOT));
       if (text != null && value == null) {
         addViolation(column, "must be yes or no, was " + text);
       }
       return value;
     }
 
-    private @Nullable String role() {
+    private @Nullable String parseRole() {
       String role = name(ServerListColumn.ROLE);
       return role == null ? null : ROLE_ALIASES.getOrDefault(role, role);
     }
 
-    private Optional<RegionForm> region() {
+    private Optional<RegionForm> parseRegion() {
       Double latitude = parseDegrees(ServerListColumn.LATITUDE);
       Double longitude = parseDegrees(ServerListColumn.LONGITUDE);
       return latitude == null && longitude == null
@@ -442,7 +442,7 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
      * Builds a node, named after the first label of its host by default. A name with a dot is
      * treated as a host.
      */
-    private NodeForm node() {
+    private NodeForm parseNode() {
       String givenName = name(ServerListColumn.NODE);
       boolean isHost = givenName != null && givenName.matches(".*[.:].*");
       String host =
@@ -467,7 +467,7 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
       return new NodeForm(
           nameOrHost == null ? null : nameOrHost.toLowerCase(Locale.ROOT).split("\\.", 2)[0],
           name(ServerListColumn.REGION),
-          role(),
+          parseRole(),
           host,
           parseInteger(ServerListColumn.PORT),
           text(ServerListColumn.REPLICATION_HOST),

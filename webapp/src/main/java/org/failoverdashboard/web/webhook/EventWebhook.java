@@ -30,25 +30,25 @@ final class EventWebhook implements EventSubscriptions.Subscriber {
 
   private final OutboundHttp outbound;
   private final BoundedHttpClient http;
-  private final URI address;
+  private final URI webhookUri;
   private final @Nullable String authorization;
-  private final ObjectMapper json;
+  private final ObjectMapper jsonMapper;
 
   /**
    * @param authorization the {@code Authorization} header; null for none
    * @param tls defines the trusted certificates
    */
   EventWebhook(
-      URI address,
+      URI webhookUri,
       @Nullable String authorization,
       SSLContext tls,
       OutboundHttp outbound,
-      ObjectMapper json) {
+      ObjectMapper jsonMapper) {
     this.outbound = outbound;
     this.http = outbound.client(tls);
-    this.address = address;
+    this.webhookUri = webhookUri;
     this.authorization = authorization;
-    this.json = json;
+    this.jsonMapper = jsonMapper;
   }
 
   @Override
@@ -77,12 +77,12 @@ final class EventWebhook implements EventSubscriptions.Subscriber {
   private HttpRequest buildRequest(RecordedEvent event) throws JsonProcessingException {
     HttpRequest.Builder request =
         outbound
-            .request(address)
+            .request(webhookUri)
             .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
             // The same event may come twice.
             .header("Idempotency-Key", event.event().id().toString())
-            .POST(BodyPublishers.ofString(json.writeValueAsString(EventItem.of(event))));
+            .POST(BodyPublishers.ofString(jsonMapper.writeValueAsString(EventItem.of(event))));
     if (authorization != null) {
       request.header("Authorization", authorization);
     }

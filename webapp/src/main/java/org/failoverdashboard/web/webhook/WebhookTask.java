@@ -52,12 +52,12 @@ class WebhookTask {
             new EventWebhook(URI.create(uri), authorization.orElse(null), tls, outbound, json))
         .map(webhook ->
             new PeriodicTask(
-                    "deliver-webhook", Duration.ofSeconds(1), () -> deliver(webhook, types))
+                    "deliver-webhook", Duration.ofSeconds(1), () -> deliverEvents(webhook, types))
                 .when(() -> database.migrated() && !isAwaitingRetry()))
         .toList();
   }
 
-  private void deliver(EventWebhook webhook, List<String> types) throws IOException {
+  private void deliverEvents(EventWebhook webhook, List<String> types) throws IOException {
     try {
       subscriptions.deliver(
           "webhook", Set.copyOf(types), event -> webhook.accept(event) || retryLater());

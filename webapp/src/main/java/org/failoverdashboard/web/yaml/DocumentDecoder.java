@@ -32,19 +32,19 @@ public final class DocumentDecoder {
             .newDecoder()
             .onMalformedInput(CodingErrorAction.REPORT)
             .onUnmappableCharacter(CodingErrorAction.REPORT);
-    CharBuffer text = CharBuffer.allocate(document.length + 1);
-    CoderResult end = decoder.decode(ByteBuffer.wrap(document), text, true);
-    text.flip();
-    if (end.isError()) {
-      long line = text.toString().lines().count() + (endsWithNewline(text) ? 1 : 0);
+    CharBuffer decodedText = CharBuffer.allocate(document.length + 1);
+    CoderResult decodeResult = decoder.decode(ByteBuffer.wrap(document), decodedText, true);
+    decodedText.flip();
+    if (decodeResult.isError()) {
+      long line = decodedText.toString().lines().count() + (endsWithNewline(decodedText) ? 1 : 0);
       throw new InvalidInputException(
           "",
           "(line "
               + Math.max(1, line)
               + ") contains a character that is not valid UTF-8; save the document as UTF-8");
     }
-    boolean hasBom = !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK;
-    return unfenced(text.subSequence(hasBom ? 1 : 0, text.length()).toString());
+    boolean hasBom = !decodedText.isEmpty() && decodedText.charAt(0) == BYTE_ORDER_MARK;
+    return unfenced(decodedText.subSequence(hasBom ? 1 : 0, decodedText.length()).toString());
   }
 
   /**
@@ -62,11 +62,11 @@ public final class DocumentDecoder {
 
   /** The first character of any inventory is one of ASCII: half of it is zero in UTF-16. */
   private static Charset detectEncoding(byte[] document) {
-    int first = document.length < 2 ? 1 : document[0] & 0xFF;
-    int second = document.length < 2 ? 1 : document[1] & 0xFF;
-    if ((first == 0xFF && second == 0xFE) || (first != 0 && second == 0)) {
+    int firstByte = document.length < 2 ? 1 : document[0] & 0xFF;
+    int secondByte = document.length < 2 ? 1 : document[1] & 0xFF;
+    if ((firstByte == 0xFF && secondByte == 0xFE) || (firstByte != 0 && secondByte == 0)) {
       return UTF_16LE;
     }
-    return (first == 0xFE && second == 0xFF) || first == 0 ? UTF_16BE : UTF_8;
+    return (firstByte == 0xFE && secondByte == 0xFF) || firstByte == 0 ? UTF_16BE : UTF_8;
   }
 }

@@ -42,11 +42,11 @@ public final class InventoryYaml {
   private InventoryYaml() {}
 
   private static YAMLFactory createFactory() {
-    LoaderOptions limits = new LoaderOptions();
-    limits.setNestingDepthLimit(MAX_NESTING_DEPTH);
-    limits.setAllowDuplicateKeys(false);
+    LoaderOptions loaderOptions = new LoaderOptions();
+    loaderOptions.setNestingDepthLimit(MAX_NESTING_DEPTH);
+    loaderOptions.setAllowDuplicateKeys(false);
     return YAMLFactory.builder()
-        .loaderOptions(limits)
+        .loaderOptions(loaderOptions)
         .stringQuotingChecker(new Quoting())
         .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
         .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
@@ -60,13 +60,13 @@ public final class InventoryYaml {
    * @throws InvalidInputException when it is empty, uses anchors, or holds what no eye sees
    */
   public static ConfigurationDocument read(String document) throws IOException {
-    String text = Whitespace.normalize(document);
+    String normalizedText = Whitespace.normalize(document);
     try {
-      if (isEmpty(text)) {
+      if (isEmpty(normalizedText)) {
         throw new InvalidInputException(
             "", "The document is empty. Check that you chose the right file.");
       }
-      return READER.readValue(text);
+      return READER.readValue(normalizedText);
     } catch (UnrecognizedPropertyException unknownProperty) {
       // Where a no-break space follows the colon, the value belongs to the key.
       int line = unknownProperty.getLocation().getLineNr();
@@ -76,7 +76,7 @@ public final class InventoryYaml {
     } catch (MismatchedInputException mismatch) {
       throw mismatch;
     } catch (JsonProcessingException parseError) {
-      rejectIfPresent(Whitespace.findInvisibleError(text));
+      rejectIfPresent(Whitespace.findInvisibleError(normalizedText));
       throw parseError;
     }
   }
@@ -97,16 +97,16 @@ public final class InventoryYaml {
    */
   private static boolean isEmpty(String document) throws IOException {
     int[] codePoints = document.codePoints().toArray();
-    boolean empty = true;
+    boolean documentEmpty = true;
     try (YAMLParser parser = YAML.getFactory().createParser(document)) {
       for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
-        empty &= token == JsonToken.VALUE_NULL;
+        documentEmpty &= token == JsonToken.VALUE_NULL;
         if (parser.isCurrentAlias()) {
-          int line = parser.currentTokenLocation().getLineNr();
+          int lineNumber = parser.currentTokenLocation().getLineNr();
           throw new InvalidInputException(
               "",
               "(line "
-                  + line
+                  + lineNumber
                   + ") uses a YAML alias, which is not supported; replace it with its value");
         }
         if (token == JsonToken.VALUE_STRING
@@ -114,18 +114,18 @@ public final class InventoryYaml {
             && Whitespace.hasSmartQuotes(parser.getText())
             && codePoints[(int) parser.currentTokenLocation().getCharOffset()]
                 == parser.getText().codePointAt(0)) {
-          int line = parser.currentTokenLocation().getLineNr();
+          int lineNumber = parser.currentTokenLocation().getLineNr();
           throw new InvalidInputException(
               "",
               "(line "
-                  + line
+                  + lineNumber
                   + ") has a password in typographic quotes; use straight quotes instead,"
                   + " or add them around the value if the typographic quotes are part of"
                   + " the password");
         }
       }
     }
-    return empty;
+    return documentEmpty;
   }
 
   /**
@@ -163,15 +163,15 @@ public final class InventoryYaml {
       if (text.indexOf('\t') < 0 && text.indexOf(NO_BREAK_SPACE) < 0) {
         return text;
       }
-      StringBuilder normalized = new StringBuilder();
+      StringBuilder normalizedText = new StringBuilder();
       for (String line : text.split("(?<=\n)", -1)) {
-        Matcher structure = STRUCTURE_PATTERN.matcher(line);
-        int end = structure.find() ? structure.end() : 0;
-        String prefix = line.substring(0, end).replace(NO_BREAK_SPACE, ' ');
-        normalized.append(prefix.startsWith("\t") ? prefix.replace("\t", "  ") : prefix);
-        normalized.append(line, end, line.length());
+        Matcher structureMatcher = STRUCTURE_PATTERN.matcher(line);
+        int structureEnd = structureMatcher.find() ? structureMatcher.end() : 0;
+        String prefix = line.substring(0, structureEnd).replace(NO_BREAK_SPACE, ' ');
+        normalizedText.append(prefix.startsWith("\t") ? prefix.replace("\t", "  ") : prefix);
+        normalizedText.append(line, structureEnd, line.length());
       }
-      return normalized.toString();
+      return normalizedText.toString();
     }
 
     /** As a word processor makes them of straight ones, in English, German or French. */

@@ -45,7 +45,7 @@ final class AccessEventsIT {
   }
 
   @Test
-  void keyAndAuditEventAreStoredAtomically() throws Exception {
+  void apiKeyAndAuditEventAreStoredAtomically() throws Exception {
     String key = "{\"name\":\"traceless\",\"grants\":[\"viewer\"],\"expires_in_days\":1}";
 
     assertThat(admin.rest("POST", "/keys", key).statusCode()).isGreaterThanOrEqualTo(500);

@@ -92,7 +92,7 @@ final class AttacksIT {
   }
 
   @Test
-  void rejectsExpandingAndOversizedDocuments() throws Exception {
+  void rejectsExpansionBombsAndOversizedDocuments() throws Exception {
     String yamlBomb =
         """
         a: &a [x, x, x, x, x, x, x, x, x]
@@ -131,7 +131,7 @@ final class AttacksIT {
   }
 
   @Test
-  void authenticatedFormsMayBeLargerButNeedALength() throws Exception {
+  void authenticatedFormsMayExceedAnonymousLimitButNeedContentLength() throws Exception {
     String authHeader = "Authorization: " + admin.authorization();
     String page = "/inventory/import";
 
@@ -196,7 +196,7 @@ final class AttacksIT {
         "/clusters/%00",
         "/clusters/orders/nodes/%0d%0aSet-Cookie:%20a=b"
       })
-  void maliciousNamesLeakNoErrors(String path) throws Exception {
+  void maliciousNamesRevealNoInternalErrorDetails(String path) throws Exception {
     HttpResponse<String> response = admin.rest("GET", path, "");
 
     assertThat(response.statusCode()).as(response.body()).isLessThan(SERVER_ERROR);

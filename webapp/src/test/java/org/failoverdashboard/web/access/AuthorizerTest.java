@@ -71,7 +71,7 @@ class AuthorizerTest {
   }
 
   @Test
-  void userWithoutGrantsHasOnlySelfService() {
+  void userWithoutGrantsMayOnlyUseSelfServiceActions() {
     assertThat(PermissionTable.all())
         .allMatch(row -> (decide(row, "orders") == AccessDecision.ALLOWED) == row.self());
   }

@@ -173,7 +173,7 @@ final class DatabaseAwayIT {
    * standby: those sessions stay, whoever has the address since.
    */
   @Test
-  void dropsSessionsWhenDatabaseBecomesStandby() throws Exception {
+  void dropsDatabaseConnectionsWhenDatabaseBecomesStandby() throws Exception {
     execute("alter database failover set default_transaction_read_only = on");
     execute("select pg_terminate_backend(pid) from pg_stat_activity where datname = 'failover'");
     system.await("it to write no more", () -> canWrite() ? Optional.empty() : Optional.of(""));
@@ -203,7 +203,7 @@ final class DatabaseAwayIT {
    * observers together, for what they share.
    */
   @Test
-  void staysLiveWhileServingFromMemory() throws Exception {
+  void livenessCheckPassesWhileServingFromMemory() throws Exception {
     stopDatabase();
 
     assertThat(jane.get("/health/ready").statusCode()).isEqualTo(UNAVAILABLE);

@@ -89,7 +89,7 @@ final class EveryCellIT {
    * them the button. An action without a row is a failure here, whoever sends it.
    */
   @Test
-  void formsRejectUnlistedRoles() throws Exception {
+  void formsRejectRolesWithoutPermission() throws Exception {
     Map<String, String> addresses = formPagePaths();
     SoftAssertions softly = new SoftAssertions();
     for (FormButton button : FormButton.findAll()) {
@@ -202,7 +202,7 @@ final class EveryCellIT {
   }
 
   @Test
-  void aTemporaryPasswordMustBeChangedFirst() throws Exception {
+  void temporaryPasswordMustBeChangedBeforeAnyOtherAccess() throws Exception {
     Visitor newUser = staff.createWithTemporaryPassword("cell.fresh", "admin");
 
     assertThat(newUser.rest("GET", "/status", "").body()).contains("password-must-be-changed");
@@ -227,7 +227,7 @@ final class EveryCellIT {
   }
 
   @Test
-  void denialsAreAudited() throws Exception {
+  void deniedRequestsAreAudited() throws Exception {
     status(userWithRole(Role.VIEWER), "POST", "/clusters/orders/drill");
 
     String events =

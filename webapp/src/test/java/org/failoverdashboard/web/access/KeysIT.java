@@ -56,7 +56,7 @@ final class KeysIT {
   }
 
   @Test
-  void listShowsOnlyTheSecretPrefix() throws Exception {
+  void apiKeyListShowsOnlyTheSecretPrefix() throws Exception {
     String keyList = admin.rest("GET", "/keys", "").body();
     String events = admin.rest("GET", "/events?stream=access&limit=200", "").body();
 

@@ -22,7 +22,7 @@ final class LockOutIT {
   private final Staff staff = new Staff(dashboardServer);
 
   @Test
-  void lockoutGrowsForKnownAndUnknownNames() throws Exception {
+  void lockoutDurationGrowsForKnownAndUnknownUsernames() throws Exception {
     Visitor existingUser = staff.createUser("guessed.one", "viewer");
     assertThat(existingUser.rest("GET", "/me", "").statusCode()).isEqualTo(200);
 
@@ -103,7 +103,7 @@ final class LockOutIT {
   }
 
   @Test
-  void wrongPasswordAuditOmitsUnknownName() throws Exception {
+  void wrongPasswordAuditEventOmitsUnknownUsername() throws Exception {
     guessPasswords("my secret typed into the wrong field");
 
     String events = staff.admin().rest("GET", "/events?stream=access&limit=200", "").body();

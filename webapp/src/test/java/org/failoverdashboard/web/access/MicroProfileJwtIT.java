@@ -40,7 +40,7 @@ final class MicroProfileJwtIT {
   }
 
   @Test
-  void otherServerAuthorizesByTokenRole() throws Exception {
+  void externalServerAuthorizesRequestsByTokenRole() throws Exception {
     String viewerToken = createUserToken("jwt.vera", "viewer");
     String operatorToken = createUserToken("jwt.olaf", "operator:orders");
 
@@ -82,7 +82,7 @@ final class MicroProfileJwtIT {
   }
 
   @Test
-  void fetchesRotatedSigningKey() throws Exception {
+  void externalServerFetchesRotatedSigningKey() throws Exception {
     String before = createUserToken("jwt.vera", "viewer");
     assertThat(status(VIEWER_PATH, before)).isEqualTo(200);
 

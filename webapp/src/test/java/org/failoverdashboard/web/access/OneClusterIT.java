@@ -93,7 +93,7 @@ final class OneClusterIT {
   }
 
   @Test
-  void otherClustersAppearNotToExist() throws Exception {
+  void clustersWithoutGrantAppearNotToExist() throws Exception {
     for (String path :
         List.of(
             "/clusters/catalog",
@@ -133,7 +133,7 @@ final class OneClusterIT {
   }
 
   @Test
-  void pagesHideOtherClusters() throws Exception {
+  void pagesHideClustersWithoutGrant() throws Exception {
     SoftAssertions softly = new SoftAssertions();
     for (AccessRule row : filteredRules(EntryPointType.PAGE)) {
       var response = visitorFor(row).page(row.name().replace("/**", "/openapi.json"));
@@ -152,7 +152,7 @@ final class OneClusterIT {
   }
 
   @Test
-  void webSocketPushesNothingOfOtherClusters() throws Exception {
+  void webSocketPushesNoDataOfClustersWithoutGrant() throws Exception {
     RunningSystem.get()
         .awaitCondition(
             "the same event at both",

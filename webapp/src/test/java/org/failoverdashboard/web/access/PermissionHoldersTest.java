@@ -29,7 +29,7 @@ class PermissionHoldersTest {
   }
 
   @Test
-  void keyIsAuthorizedUntilExpiryButNotSameNamedUser() {
+  void apiKeyIsAuthorizedUntilExpiryButSameNamedUserIsNot() {
     assertThat(canSwitchOver(new Actor("key", "deploy"), "orders", List.of())).isTrue();
     assertThat(canSwitchOver(new Actor("key", "old"), "orders", List.of())).isFalse();
     assertThat(canSwitchOver(Actor.person("deploy"), "orders", List.of())).isFalse();

@@ -58,7 +58,7 @@ final class PermissionTableTest {
               .importPackages("org.failoverdashboard"));
 
   @Test
-  void everyRestOperationHasARule() {
+  void everyRestOperationHasAccessRule() {
     Set<String> resources =
         classes(type -> type.isAnnotatedWith(Path.class)).stream()
             .flatMap(type ->
@@ -76,7 +76,7 @@ final class PermissionTableTest {
   }
 
   @Test
-  void everyFormActionHasARule() throws IOException {
+  void everyFormActionHasAccessRule() throws IOException {
     Set<String> actions = new TreeSet<>();
     for (String page : pages()) {
       ACTION_PATTERN
@@ -93,7 +93,7 @@ final class PermissionTableTest {
 
   /** Only button actions are authorized, so pages must not call methods in any other way. */
   @Test
-  void onlyButtonsCallMethods() throws IOException {
+  void pagesInvokeActionMethodsOnlyFromButtons() throws IOException {
     assertThat(pages())
         .hasSizeGreaterThan(20)
         .noneMatch(page -> UNGUARDED_PATTERN.matcher(page).find());
@@ -111,7 +111,7 @@ final class PermissionTableTest {
   }
 
   @Test
-  void everyServletHasARule() {
+  void everyServletHasAccessRule() {
     List<String> patterns =
         classes(type -> type.isAnnotatedWith(WebServlet.class)).stream()
             .flatMap(type -> patterns(type.getAnnotation(WebServlet.class)))
@@ -126,7 +126,7 @@ final class PermissionTableTest {
 
   /** A new endpoint must be added here. */
   @Test
-  void liveWebSocketHasARule() {
+  void liveWebSocketHasAccessRule() {
     assertThat(classes(type -> type.isAssignableTo(Endpoint.class)))
         .containsExactly(LiveEndpoint.class);
     assertThat(classes(type -> type.isAnnotatedWith(ServerEndpoint.class))).isEmpty();

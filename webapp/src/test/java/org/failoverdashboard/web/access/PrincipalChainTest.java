@@ -26,7 +26,7 @@ class PrincipalChainTest {
   }
 
   @Test
-  void deletedKeyIsItsOwnPrincipal() {
+  void chainOfDeletedApiKeyContainsOnlyThatKey() {
     assertThat(PrincipalChain.principalsBehind("gone", List.of())).containsExactly("gone");
   }
 

@@ -67,7 +67,7 @@ final class SessionsIT {
   }
 
   @Test
-  void concurrentRenewalsGetTheSameNextToken() throws Exception {
+  void concurrentRenewalsGetTheSameNewRefreshToken() throws Exception {
     String before = browser.cookie(Browser.REFRESH_COOKIE);
     browser.removeCookie(Browser.ACCESS_COOKIE);
 
@@ -98,7 +98,7 @@ final class SessionsIT {
   }
 
   @Test
-  void ownerRenewalDetectsStolenRefreshToken() throws Exception {
+  void renewalByLegitimateUserDetectsStolenRefreshToken() throws Exception {
     Browser thief = browser.withStolenCookie(Browser.REFRESH_COOKIE);
     assertThat(thief.get(ME_PATH).statusCode()).isEqualTo(200);
     backdateTokenUse();

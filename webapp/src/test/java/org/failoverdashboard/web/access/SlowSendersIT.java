@@ -63,7 +63,7 @@ final class SlowSendersIT {
    */
   @ParameterizedTest
   @ValueSource(strings = {"/login.xhtml", "/.well-known/jwks.json", "/oidc/sign-in"})
-  void limitsPendingFormsOnEveryPath(String path) throws Exception {
+  void limitsUnfinishedFormUploadsOnEveryPath(String path) throws Exception {
     int connections = 5 * MAX_PENDING_FORMS;
     openConnections(connections, partialForm(path));
 

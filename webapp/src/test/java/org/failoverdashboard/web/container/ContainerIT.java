@@ -137,7 +137,7 @@ class ContainerIT {
   }
 
   @Test
-  void editIsStoredAndVisibleImmediately() {
+  void inventoryEditIsStoredAndVisibleImmediately() {
     editor.edit(new InventoryEdit.CreateRegion(region("written")), WRITE_OPTIONS, EDITOR);
 
     assertThat(storedValues("region", "code")).contains("written");
@@ -262,7 +262,7 @@ class ContainerIT {
 
   /** Only the mpJwt configuration limits a token's age, and cookies do not pass through it. */
   @Test
-  void microProfileJwtRejectsABearerTokenOlderThanItsTokenAge() throws Exception {
+  void microProfileJwtRejectsBearerTokenOlderThanMaximumAge() throws Exception {
     Visitor client = new Visitor(port);
     long anHourAgo = time.now().getEpochSecond() - 3_600;
     String token =
@@ -297,7 +297,7 @@ class ContainerIT {
   }
 
   @Test
-  void bearerTokensFollowKeyRotation() throws Exception {
+  void bearerTokenValidationFollowsSigningKeyRotation() throws Exception {
     Visitor client = new Visitor(port);
     TokenFactory tokens = signIn();
     Eventually.holds("a shared key", () -> signingKeys.signer().signsFrom().isAfter(Instant.EPOCH));

@@ -29,7 +29,7 @@ class EventShapesIT {
   private final EventSamples samples = EventSamples.load();
 
   @Test
-  void everyRecordedEventMatchesASample() throws SQLException {
+  void everyRecordedEventMatchesTheShapeOfASampleEvent() throws SQLException {
     DashboardClient client = DashboardClient.of(system.dashboard().program());
     for (String action : List.of("pause", "resume")) {
       client.send("POST", "/api/v1/clusters/catalog/" + action, "{\"reason\": \"shapes\"}");

@@ -47,7 +47,7 @@ class EventTypesTest {
           "alerting");
 
   @Test
-  void everyTypeThatCanBeWrittenHasASample() throws IOException {
+  void everyWritableEventTypeHasSample() throws IOException {
     Set<String> writableTypes = composedTypes();
     for (String module : MODULES) {
       writableTypes.addAll(typeConstants(Path.of("modules").resolve(module)));

@@ -53,7 +53,7 @@ final class LeaderDiesInMoveIT extends FleetTestBase {
   }
 
   @Test
-  void movePageContinuesOnAnotherInstance() {
+  void regionMovePageKeepsWorkingOnAnotherInstanceAfterLeaderDies() {
     FleetInstance leader = fleet.awaitLeader();
     Page leaderPage = leader.openPage(chromium, "/regions/" + region);
     // The leader is held in the middle for a moment only: nothing moves before both pages are

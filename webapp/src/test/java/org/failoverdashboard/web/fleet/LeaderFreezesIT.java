@@ -23,19 +23,19 @@ final class LeaderFreezesIT extends FleetTestBase {
   private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(5);
 
   @Test
-  void survivesLeaderFreezePastLeaseBeforePromotion() throws SQLException {
+  void failoverSurvivesLeaderFreezeLongerThanLeaseBeforePromotion() throws SQLException {
     freezeLeaderDuringFailover("PROMOTE", LONGER_THAN_THE_LEASE);
   }
 
   @Test
   @Tag("long")
-  void survivesLongLeaderFreezeBeforePromotion() throws SQLException {
+  void failoverSurvivesLongLeaderFreezeBeforePromotion() throws SQLException {
     freezeLeaderDuringFailover("PROMOTE", Duration.ofSeconds(30));
   }
 
   @Test
   @Tag("long")
-  void survivesLongLeaderFreezeBeforeDetach() throws SQLException {
+  void failoverSurvivesLongLeaderFreezeBeforeDetach() throws SQLException {
     freezeLeaderDuringFailover("CUT", Duration.ofSeconds(30));
   }
 

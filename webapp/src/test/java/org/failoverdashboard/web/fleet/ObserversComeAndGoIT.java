@@ -19,7 +19,7 @@ final class ObserversComeAndGoIT extends FleetTestBase {
   private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(4);
 
   @Test
-  void gracefullyStoppedLeaderHandsOverImmediately() {
+  void gracefullyStoppedLeaderHandsOverLeadershipImmediately() {
     FleetInstance leader = fleet.awaitLeader();
     List<FleetInstance> followers = fleet.instancesExcept(leader);
 

@@ -30,17 +30,17 @@ final class OneObserverLosesThePrimaryIT extends FleetTestBase {
   }
 
   @Test
-  void noFailoverWhenOnlyLeaderLinkIsSilent() {
+  void noFailoverWhenOnlyLeaderLinkToPrimaryIsSilent() {
     isolateFromPrimary(fleet.awaitLeader(), LinkFault.SILENT);
   }
 
   @Test
-  void noFailoverWhenOnlyLeaderLinkIsCut() {
+  void noFailoverWhenOnlyLeaderLinkToPrimaryIsCut() {
     isolateFromPrimary(fleet.awaitLeader(), LinkFault.CUT);
   }
 
   @Test
-  void noFailoverWhenOnlyInstancesLoseThePrimary() {
+  void noFailoverWhenInstancesLosePrimaryButStandbysStillReplicate() {
     fleet.instances().forEach(instance -> instance.injectFault(primary, LinkFault.SILENT));
 
     for (FleetInstance instance : fleet.instances()) {

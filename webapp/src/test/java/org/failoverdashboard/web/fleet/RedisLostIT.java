@@ -31,20 +31,20 @@ final class RedisLostIT extends FleetTestBase {
   }
 
   @Test
-  void failsOverAndPushesWhileRedisIsDown() throws SQLException {
+  void failsOverAndPushesLiveUpdatesWhileRedisIsDown() throws SQLException {
     fleet.redis().kill();
     assertFailsOverAndPushes();
   }
 
   @Test
   @Tag("long")
-  void failsOverAndPushesWhileRedisIsSlow() throws SQLException {
+  void failsOverAndPushesLiveUpdatesWhileRedisIsSlow() throws SQLException {
     fleet.instances().forEach(it -> it.network().redisProxy().latency(SLOW_LATENCY));
     assertFailsOverAndPushes();
   }
 
   @Test
-  void redisRefillsAfterFlush() {
+  void instancesRepopulateRedisAfterFlush() {
     fleet.flushRedis();
 
     Eventually.holds("Redis to hold what every observer sees", () -> fleet.countRedisViews() == 3);

@@ -47,7 +47,7 @@ class CertificateFilesTest {
   }
 
   @Test
-  void theKeyStoreFollowsTheFiles() throws IOException {
+  void keyStoreIsUpdatedWhenCertificateFilesChange() throws IOException {
     assertThat(files.updateKeyStore()).isTrue();
     assertThat(files.updateKeyStore()).as("nothing changed").isFalse();
 

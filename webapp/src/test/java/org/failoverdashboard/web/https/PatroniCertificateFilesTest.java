@@ -21,7 +21,7 @@ class PatroniCertificateFilesTest {
   @TempDir private Path directory;
 
   @Test
-  void loadsARenewalOnceBothFilesAreReplaced() throws IOException {
+  void loadsRenewedCertificateOnceBothFilesAreReplaced() throws IOException {
     CertificateAuthority authority = CertificateAuthority.in(directory);
     ServerCertificate original = authority.sign("first", "dns:localhost");
     ServerCertificate renewed = authority.sign("second", "dns:localhost");
@@ -42,7 +42,7 @@ class PatroniCertificateFilesTest {
   }
 
   @Test
-  void namesTheSettingsIfTheKeyIsMissing() throws IOException {
+  void errorNamesSettingsWhenPrivateKeyIsMissing() throws IOException {
     Path emptyFile = Files.createFile(directory.resolve("client.pem"));
 
     assertThatThrownBy(
@@ -53,7 +53,7 @@ class PatroniCertificateFilesTest {
   }
 
   @Test
-  void isEmptyByDefault() throws IOException {
+  void noClientCertificateIsConfiguredByDefault() throws IOException {
     assertThat(new PatroniCertificateFiles(Optional.empty(), Optional.empty(), time).current())
         .isEmpty();
   }

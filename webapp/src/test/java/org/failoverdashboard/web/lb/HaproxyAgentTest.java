@@ -23,7 +23,7 @@ class HaproxyAgentTest {
   private static final String NODE_PATH_PREFIX = "/lb/v1/clusters/orders/nodes/orders-";
 
   @Test
-  void onlyThePrimaryIsUpForWrites() {
+  void agentReportsOnlyPrimaryAsUpForWrites() {
     ClusterView cluster = ordersCluster(3, primary(), standby(2, NodeState.STREAMING));
 
     assertThat(queryAgent(cluster, "1/primary")).contains("up");
@@ -56,7 +56,7 @@ class HaproxyAgentTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"PRIMARY", "MAINTENANCE"})
-  void noReplyWhenPublishedPrimaryStateIsUncertain(NodeState state) {
+  void agentDoesNotReplyWhenPublishedPrimaryStateIsUncertain(NodeState state) {
     var uncertainPrimary = Clusters.node(1, "primary", state, 1_000, null, null);
 
     assertThat(
@@ -68,7 +68,7 @@ class HaproxyAgentTest {
   /** Else the old primary, which returns and takes writes, would get clients beside the new one. */
   @ParameterizedTest
   @EnumSource(names = {"DOWN", "STRAY", "STREAMING"})
-  void replacedPublishedPrimaryIsDown(NodeState state) {
+  void agentReportsReplacedPublishedPrimaryAsDown(NodeState state) {
     ClusterView before =
         ordersCluster(
             3,
@@ -82,7 +82,7 @@ class HaproxyAgentTest {
 
   /** Somebody promoted the other one while the program was lost with the primary's region. */
   @Test
-  void noReplyWhenTwoPrimariesAreAmbiguous() {
+  void agentDoesNotReplyWhenTwoPrimariesAreAmbiguous() {
     ClusterView before = ordersCluster(3, primary(), promotedNode(NodeState.STRAY));
     ClusterView cluster = withSuccessorAndClaimant(before, null, Clusters.nodeId(2));
 
@@ -93,7 +93,7 @@ class HaproxyAgentTest {
   /** As after a start with records that are older than the servers: it may be the primary. */
   @ParameterizedTest
   @EnumSource(names = {"STRAY", "UNKNOWN", "STALE", "REJECTING", "STARTING", "MAINTENANCE"})
-  void noReplyForPossiblePrimaryWhilePublishedOneIsDown(NodeState state) {
+  void agentDoesNotReplyForPossibleSuccessorOfFailedPrimary(NodeState state) {
     var downPrimary = Clusters.node(1, "primary", NodeState.DOWN, 1_000, null, null);
 
     assertThat(queryAgent(ordersCluster(3, downPrimary, promotedNode(state)), "2/primary"))
@@ -125,13 +125,13 @@ class HaproxyAgentTest {
   /** Its readers may well be served: it may refuse this program alone. */
   @ParameterizedTest
   @EnumSource(names = {"UNKNOWN", "STALE", "REJECTING"})
-  void noReplyForUnobservedStandby(NodeState state) {
+  void agentDoesNotReplyForUnobservedStandby(NodeState state) {
     assertThat(queryAgent(ordersCluster(3, primary(), standby(2, state)), "2/replica")).isEmpty();
   }
 
   /** Nobody knows how far it lags before the primary was seen, as after a start. */
   @Test
-  void noReplyForUnknownLag() {
+  void agentDoesNotReplyToLagCheckWhenLagIsUnknown() {
     var standbyView = Clusters.node(2, "standby", NodeState.STREAMING, 1_000, null, null);
     ClusterView cluster = ordersCluster(3, primary(), standbyView);
 
@@ -141,7 +141,7 @@ class HaproxyAgentTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "9/primary", "1/secondary", "2/replica?max_lag=soon", "1"})
-  void noReplyToMalformedRequest(String request) {
+  void agentDoesNotReplyToMalformedRequest(String request) {
     assertThat(queryAgent(ordersCluster(3, primary(), standby(2, NodeState.STREAMING)), request))
         .isEmpty();
   }

@@ -65,7 +65,7 @@ class VerdictTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"PRIMARY", "MAINTENANCE"})
-  void thePublishedPrimaryInAnyOtherStateGetsNoWrites(NodeState state) {
+  void publishedPrimaryInNonPrimaryStateGetsNoWrites(NodeState state) {
     NodeView primary = Clusters.node(1, "primary", state, 1_000, null, null);
 
     assertThat(isUsable(ordersCluster(3, primary), primary, TrafficType.PRIMARY)).isFalse();
@@ -73,7 +73,7 @@ class VerdictTest {
 
   /** Nobody else takes them. */
   @Test
-  void aPrimaryInMaintenanceKeepsItsWrites() {
+  void primaryInMaintenanceStillGetsWrites() {
     NodeView primary = Clusters.node(1, "primary", NodeState.MAINTENANCE, 1_000, null, null);
     NodeView oldPrimary = Clusters.node(2, "primary", NodeState.MAINTENANCE, 1_000, null, null);
     ClusterView cluster = ordersCluster(3, primary, oldPrimary);
@@ -103,7 +103,7 @@ class VerdictTest {
   }
 
   @Test
-  void anyTrafficAcceptsPrimaryAndStandbys() {
+  void trafficTypeAnyAcceptsPrimaryAndStandbys() {
     ClusterView cluster = ordersCluster(3, primary(), standby(2, NodeState.LAGGING));
 
     assertThat(cluster.nodes()).allMatch(node -> isUsable(cluster, node, TrafficType.ANY));

@@ -87,7 +87,7 @@ final class LdapDirectoryTest {
   }
 
   @Test
-  void documentedActiveDirectorySettingsWork() throws Exception {
+  void documentedActiveDirectorySettingsGrantExpectedRoles() throws Exception {
     String root = CompanyDirectory.DOCUMENTED_BASE_DN;
     company.add("dn: " + root, "objectClass: domain", "dc: example");
     company.add(
@@ -118,7 +118,8 @@ final class LdapDirectoryTest {
     "objectSid, AQIAAAAAAAUVAAAAUQQAAA==, 01020000000000051500000051040000",
     "GUID, 5fDBqkHbSk+hsuXwwapB2w==, e5f0c1aa41db4a4fa1b2e5f0c1aa41db",
   })
-  void identifiersMayBeBinary(String attribute, String value, String expected) throws Exception {
+  void readsBinaryUserIdentifiers(String attribute, String value, String expected)
+      throws Exception {
     company.add(
         "dn: cn=Ann,ou=people,dc=company",
         "objectClass: user",
@@ -138,7 +139,7 @@ final class LdapDirectoryTest {
 
   /** Where people's entries name no group, or groups are in groups. */
   @Test
-  void groupsThatNameTheirMembersAreFound() throws Exception {
+  void findsGroupsByTheirMemberAttribute() throws Exception {
     addGroup("posix", "memberUid: lena");
     addGroup("direct", "member: uid=lena,ou=people,dc=company");
     addGroup(
@@ -182,7 +183,7 @@ final class LdapDirectoryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"nobody", "*", "lena)(uid=*", "le*", "\\2a", "nobody)(|(uid=lena)"})
-  void rejectsUnknownName(String name) throws Exception {
+  void rejectsUnknownUserName(String name) throws Exception {
     assertThat(directory.authenticate(name, CompanyDirectory.PASSWORD)).isEmpty();
   }
 
@@ -202,7 +203,7 @@ final class LdapDirectoryTest {
   }
 
   @Test
-  void rejectsAmbiguousName() throws Exception {
+  void rejectsUserNameMatchingSeveralEntries() throws Exception {
     for (int twin = 1; twin <= 3; twin++) {
       company.add(
           "dn: cn=" + twin + ",ou=people,dc=company",
@@ -225,7 +226,7 @@ final class LdapDirectoryTest {
   }
 
   @Test
-  void expiredPasswordIsReportedDistinctly() {
+  void expiredPasswordRefusesSignInWithSpecificReason() {
     company.refuseBind(
         "uid=lena,ou=people,dc=company",
         ResultCode.INVALID_CREDENTIALS,
@@ -259,7 +260,7 @@ final class LdapDirectoryTest {
   }
 
   @Test
-  void silentServerDelaysSignInsOnlyOnce() throws Exception {
+  void unresponsiveServerDelaysSignInsOnlyOnce() throws Exception {
     List<Socket> backlog = new ArrayList<>();
     try (ServerSocket silentServer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         ExecutorService executor = Executors.newFixedThreadPool(4)) {
@@ -300,7 +301,7 @@ final class LdapDirectoryTest {
 
   /** It lets itself be called, and then cannot tell of people. */
   @Test
-  void failingServerIsTriedLastAfterwards() throws Exception {
+  void failedServerIsTriedLastInLaterSignIns() throws Exception {
     try (CompanyDirectory failingServer = CompanyDirectory.start()) {
       failingServer.refuseBind(CompanyDirectory.LOOKUP_DN, ResultCode.UNAVAILABLE, "starting");
       LdapDirectory ldap = directoryWithFirstServer(failingServer.settings().servers().getLast());

@@ -88,7 +88,8 @@ final class LdapIT {
         "uid=lena,ou=people,dc=company|" + CORRECT_PASSWORD,
         "lena~directory|" + CORRECT_PASSWORD,
       })
-  void invalidCredentialsGetTheSameResponse(String name, String password) throws Exception {
+  void allKindsOfInvalidCredentialsGetTheSameResponse(String name, String password)
+      throws Exception {
     Browser browser = company.browser();
 
     String responseBody = browser.signIn(name, password).body();
@@ -124,7 +125,7 @@ final class LdapIT {
   }
 
   @Test
-  void failedAttemptsAreThrottledAndAudited() throws Exception {
+  void failedSignInAttemptsAreThrottledAndAudited() throws Exception {
     for (int i = 0; i <= FREE_ATTEMPTS; i++) {
       assertThat(signInResponse("guessed", "wrong " + i)).contains(INVALID_MESSAGE);
     }
@@ -149,7 +150,7 @@ final class LdapIT {
 
   /** As releases kept people of Active Directory that did not read its identifier. */
   @Test
-  void aUserKeepsTheAccountWhenTheServerAddressChanges() throws Exception {
+  void userKeepsAccountWhenLdapServerAddressChanges() throws Exception {
     signIn("moving", CORRECT_PASSWORD);
     assertThat(
             executeUpdate(
@@ -166,7 +167,7 @@ final class LdapIT {
 
   /** As releases kept people of eDirectory, whose identifier is binary. */
   @Test
-  void aUserStoredWithADamagedIdKeepsTheAccount() throws Exception {
+  void userKeepsAccountWhenStoredLdapIdIsCorrupted() throws Exception {
     byte[] id = HexFormat.of().parseHex("e5f0c1aa41db4a4fa1b2e5f0c1aa41db");
     company
         .ldap()
@@ -204,7 +205,7 @@ final class LdapIT {
 
   /** In links and in addresses, too. */
   @Test
-  void aNameMayContainAnApostrophe() throws Exception {
+  void usernameMayContainAnApostrophe() throws Exception {
     String name = "pat o'brien~directory";
     String encodedName = "pat%20o%27brien%7Edirectory";
     Browser pat = signIn("Pat O'Brien", CORRECT_PASSWORD);
@@ -217,7 +218,7 @@ final class LdapIT {
 
   /** As FreeIPA shows everybody, below {@code cn=accounts} and {@code cn=compat}. */
   @Test
-  void anAmbiguousNameIsRejectedAndLogged() throws Exception {
+  void usernameMatchingSeveralEntriesIsRejectedAndLogged() throws Exception {
     for (String orgUnit : List.of("accounts", "compat")) {
       company
           .ldap()
@@ -320,7 +321,7 @@ final class LdapIT {
   }
 
   @Test
-  void aDirectoryOutageIsReportedAndNotCountedAsAFailure() throws Exception {
+  void ldapOutageIsReportedAndNotCountedAsFailedSignIn() throws Exception {
     Browser before = signIn("lena", CORRECT_PASSWORD);
     company.ldap().stopListening();
     try {

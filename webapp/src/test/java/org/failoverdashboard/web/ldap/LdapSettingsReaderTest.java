@@ -20,7 +20,7 @@ final class LdapSettingsReaderTest {
               "FAILOVER_LDAP_ROLES", "cn=dba,ou=groups=admin"));
 
   @Test
-  void minimalSettingsSuffice() {
+  void acceptsMinimalLdapSettings() {
     LdapSettings settings = read().settings().orElseThrow();
 
     assertThat(settings.issuer()).isEqualTo("ldaps://ldap.example.com:636");
@@ -29,7 +29,7 @@ final class LdapSettingsReaderTest {
   }
 
   @Test
-  void startTlsAllowsPlainRemoteUrl() {
+  void allowsRemoteLdapUrlWhenStartTlsIsEnabled() {
     environment.put("FAILOVER_LDAP_URL", "ldap://ldap.example.com");
     environment.put("FAILOVER_LDAP_STARTTLS", "true");
 
@@ -53,7 +53,7 @@ final class LdapSettingsReaderTest {
   }
 
   @Test
-  void nothingIsConfiguredWithoutAnAddress() {
+  void ldapIsDisabledWithoutServerAddress() {
     environment.remove("FAILOVER_LDAP_URL");
 
     assertThat(read().settings()).isEmpty();

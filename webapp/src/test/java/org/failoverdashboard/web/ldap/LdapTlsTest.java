@@ -68,7 +68,7 @@ final class LdapTlsTest {
   }
 
   @Test
-  void sendsNothingWhenStartTlsIsRefused() {
+  void sendsNoCredentialsWhenStartTlsIsRefused() {
     try (CompanyDirectory company = CompanyDirectory.start()) {
       assertRejected(company, LdapTlsMode.START_TLS, authority, "");
     }
@@ -77,7 +77,7 @@ final class LdapTlsTest {
   /** Its machine takes connections, and its program says nothing. */
   @ParameterizedTest
   @EnumSource(value = LdapTlsMode.class, mode = Mode.EXCLUDE, names = "NONE")
-  void skipsHungServerForTheNext(LdapTlsMode ldapTlsMode) throws Exception {
+  void triesNextServerWhenFirstServerHangs(LdapTlsMode ldapTlsMode) throws Exception {
     try (ServerSocket hungServer = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         CompanyDirectory company =
             CompanyDirectory.start(authority.sign("next-" + ldapTlsMode, "dns:localhost"))) {

@@ -45,7 +45,7 @@ class BrowserChannelTest {
   }
 
   @Test
-  void changesWhileQueuedJoinTheSameFrame() {
+  void changesArrivingWhileSendIsQueuedShareOneFrame() {
     slowWire.startQueuing();
     offer("orders", 1);
     offer("catalog", 2);
@@ -92,7 +92,7 @@ class BrowserChannelTest {
   }
 
   @Test
-  void overflowedBrowserGetsOnlyASnapshotWhenItResumes() {
+  void browserGetsOnlySnapshotAfterItsQueueOverflows() {
     offer("on its way", 1);
     offer("a", 2);
     offer("b", 3);
@@ -167,7 +167,7 @@ class BrowserChannelTest {
   }
 
   @Test
-  void overflowDuringSnapshotFinishesItBeforeTheNext() {
+  void queueOverflowDuringSnapshotFinishesItBeforeSendingAnother() {
     channel.restart(snapshotParts("snapshot", "part"));
     List.of("a", "b", "c", "d").forEach(key -> offer(key, 2));
 
@@ -188,7 +188,7 @@ class BrowserChannelTest {
   }
 
   @Test
-  void stalledBrowserIsClosedWithTryAgainLater() {
+  void stalledBrowserIsClosedWithTryAgainLaterCode() {
     offer("a", 1);
 
     slowWire.completeSend(new IOException("send timed out"));

@@ -22,7 +22,7 @@ class LiveFeedRunnerTest implements BrowserChannel.Listener {
       new LiveFeedRunner(this::newFeed, this::currentState, _ -> {});
 
   @Test
-  void buildsNoChangeBeforeTheFirstBrowser() {
+  void buildsNoMessagesBeforeFirstBrowserConnects() {
     offerView(2);
 
     assertThat(buildCount).isZero();
@@ -30,8 +30,7 @@ class LiveFeedRunnerTest implements BrowserChannel.Listener {
   }
 
   @Test
-  void firstBrowserGetsASnapshotAndThenChangesWithTheEarlierReadiness()
-      throws InterruptedException {
+  void firstBrowserGetsSnapshotThenChangesIncludingKnownReadiness() throws InterruptedException {
     FakeWire browser = FakeWire.fast();
     join(browser, null);
     offerView(2);
@@ -43,12 +42,12 @@ class LiveFeedRunnerTest implements BrowserChannel.Listener {
   }
 
   @Test
-  void onlyBrowserResumesAfterAShortDisconnect() throws InterruptedException {
+  void soleBrowserResumesFeedAfterShortDisconnect() throws InterruptedException {
     assertThat(reconnectAfter(20)).contains("\"resumed\"", "\"term\":2");
   }
 
   @Test
-  void stopsAfterTheLastBrowserLeftAndRestartsWithASnapshot() throws InterruptedException {
+  void feedStopsAfterLastBrowserLeavesAndRestartsWithSnapshot() throws InterruptedException {
     assertThat(reconnectAfter(40)).contains("\"snapshot\"", "epoch2");
     assertThat(buildCount).isZero();
   }

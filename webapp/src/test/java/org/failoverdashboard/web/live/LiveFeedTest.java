@@ -71,7 +71,7 @@ class LiveFeedTest {
    * Who tells of readiness has looked at the cluster a moment before, and others tell of it too.
    */
   @Test
-  void readinessNeverRestoresAStaleView() {
+  void readinessUpdateNeverResendsStaleClusterView() {
     FakeWire browser = join(null);
     UpdateThrottle.Due staleView = dueNow(ordersCluster(1, primary()));
     time.pass(Duration.ofMillis(1));
@@ -137,7 +137,7 @@ class LiveFeedTest {
   }
 
   @Test
-  void interruptedCatchUpResumesWithTheRest() {
+  void interruptedCatchUpResumesWithRemainingMessages() {
     publishTerm(1);
     publishEvent(7);
 
@@ -159,7 +159,7 @@ class LiveFeedTest {
   }
 
   @Test
-  void aBrowserFromAnotherRunGetsASnapshot() {
+  void browserConnectedBeforeServerRestartGetsSnapshot() {
     publishTerm(1);
 
     assertThat(messageTypes(join(new Change.Seen("another epoch", 1)))).containsExactly("snapshot");
@@ -167,7 +167,7 @@ class LiveFeedTest {
   }
 
   @Test
-  void aBrowserThatMissedTooMuchGetsASnapshot() {
+  void browserThatMissedTooManyChangesGetsSnapshot() {
     for (int i = 0; i < 5_000; i++) {
       feed.accept(instanceViewChange("cluster-" + i, Diagnosis.Kind.DEGRADED));
     }
@@ -200,7 +200,7 @@ class LiveFeedTest {
   }
 
   @Test
-  void inventoryChangeSendsSnapshotToAll() {
+  void inventoryChangeSendsSnapshotToAllBrowsers() {
     FakeWire browser = join(null);
 
     feed.accept(new Change.InventoryMoved());
@@ -328,7 +328,7 @@ class LiveFeedTest {
   }
 
   @Test
-  void overflowedBrowserGetsNewestStateWhenItResumes() {
+  void browserGetsNewestStateAfterItsQueueOverflows() {
     FakeWire wire = FakeWire.slow();
     BrowserChannel channel =
         new BrowserChannel(
@@ -372,7 +372,7 @@ class LiveFeedTest {
   }
 
   @Test
-  void instanceStatusIsPushedOnChangeNotOnAging() {
+  void instanceStatusIsNotPushedWhenOnlyItsAgeChanges() {
     FakeWire browser = join(null);
 
     feed.accept(instanceChange(true, 100));
@@ -475,7 +475,7 @@ class LiveFeedTest {
   }
 
   @Test
-  void changedVisibilityForcesASnapshot() {
+  void changedClusterVisibilityForcesNewSnapshot() {
     publishTerm(1);
     String epoch = messageAt(join(ONLY_ORDERS, null), 0).get("epoch").asText();
     Change.Seen seen = new Change.Seen(epoch, 1);

@@ -36,7 +36,7 @@ class NumbersBudgetTest {
   }
 
   @Test
-  void everyRoundHasBudgetRegardlessOfBrowserCount() {
+  void everyRoundAllowsAtLeastOneNodeUpdate() {
     budget.markSent(0);
 
     assertThat(budget.maxNodes(NANOS_PER_MS, 1_000_000)).isEqualTo(1);

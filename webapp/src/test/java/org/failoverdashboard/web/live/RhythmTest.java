@@ -17,7 +17,7 @@ class RhythmTest {
   }
 
   @Test
-  void pausesForHalfTheSendDuration() {
+  void pauseAfterSendIsHalfTheSendDuration() {
     batchTimer.markSent(0, 20 * NANOS_PER_MS);
 
     assertThat(batchTimer.remainingNanos(20 * NANOS_PER_MS)).isEqualTo(10 * NANOS_PER_MS);
@@ -44,7 +44,7 @@ class RhythmTest {
   }
 
   @Test
-  void noDelayWithFewBrowsers() {
+  void changesAreNotDelayedWithFewBrowsers() {
     batchTimer.startBatching(0, 3);
 
     assertThat(batchTimer.remainingNanos(0)).isZero();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class SlicesTest {
   @Test
-  void anEmptyInstallationIsOneSlice() {
+  void emptyInstallationProducesOneSnapshotSlice() {
     List<Slice> slices = DashboardSnapshotCache.slices(dashboardState(0, 0));
 
     assertThat(slices).hasSize(1);

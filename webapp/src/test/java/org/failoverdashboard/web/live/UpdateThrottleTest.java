@@ -76,7 +76,7 @@ class UpdateThrottleTest {
   }
 
   @Test
-  void textChangesAreThrottledToTheNewest() {
+  void textChangesAreThrottledAndOnlyNewestIsSent() {
     recordAndSend(viewWithEvidence("one"), 0);
     recordChange(viewWithEvidence("two"), 10 * NANOS_PER_MS);
     recordChange(viewWithEvidence("three"), 20 * NANOS_PER_MS);
@@ -125,7 +125,7 @@ class UpdateThrottleTest {
   }
 
   @Test
-  void resentViewIsNotBackdated() {
+  void resentViewKeepsItsNewestTimestamp() {
     recordAndSend(clusterWithDeadPrimary(0), 20 * NANOS_PER_MS);
 
     updateThrottle.enqueueUrgent(due(cluster(0, 1_000), 10 * NANOS_PER_MS));

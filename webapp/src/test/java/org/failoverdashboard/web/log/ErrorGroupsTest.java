@@ -27,7 +27,7 @@ class ErrorGroupsTest {
   }
 
   @Test
-  void groupsByCauseRegardlessOfMessage() {
+  void groupsErrorsByCauseRegardlessOfMessage() {
     for (int i = 0; i < 5; i++) {
       groups.add(logRecord("Look " + i, nestedException("by " + i), i), "Look " + i);
     }
@@ -43,7 +43,7 @@ class ErrorGroupsTest {
   }
 
   @Test
-  void groupsByPatternWithoutException() {
+  void groupsErrorsWithoutExceptionByMessagePattern() {
     groups.add(logRecord("{0} is full", null, 0), "one is full");
     groups.add(logRecord("{0} is full", null, 1), "two is full");
     groups.add(logRecord("{0} is gone", null, 2), "two is gone");
@@ -67,7 +67,7 @@ class ErrorGroupsTest {
   }
 
   @Test
-  void warningsCountOnlyWithException() {
+  void warningsCountAsErrorsOnlyWithException() {
     LogRecord warning = logRecord("Slow", null, 0);
     warning.setLevel(Level.WARNING);
     assertThat(ErrorGroups.isError(warning)).isFalse();

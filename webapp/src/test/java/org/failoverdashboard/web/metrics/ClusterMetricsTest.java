@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class ClusterMetricsTest {
   /** An alert on 0 would never resolve for a monitor-only cluster. */
   @Test
-  void readinessFollowsTheVerdictUnlessMonitorOnly() {
+  void readinessMetricMatchesFailoverVerdictUnlessMonitorOnly() {
     Readiness monitorOnly = new Readiness(Instant.EPOCH, 0, null, true, List.of());
 
     ClusterView view = cluster(NodeState.STREAMING, null);

@@ -33,7 +33,7 @@ final class MetricNamesTest {
           "failover_access_denied_total kind", AccessDeniedMetrics.Kind.values());
 
   @Test
-  void keepsEveryPublishedName() throws IOException {
+  void keepsEveryPreviouslyReleasedMetricName() throws IOException {
     Set<String> names = new TreeSet<>();
     LABEL_VALUES.forEach((label, values) ->
         Stream.of(values)

@@ -169,7 +169,7 @@ final class MetricsIT {
 
   /** The tasks cover each trigger, and use JPA, JDBC, Redis, CDI events and the configuration. */
   @Test
-  void lastSuccessOfPeriodicTasksAdvances() {
+  void lastSuccessTimestampOfPeriodicTasksAdvances() {
     List<String> tasks =
         List.of(
             "advance-moves",
@@ -243,7 +243,7 @@ final class MetricsIT {
   /** The readiness checks do not run during an outage, so their last result stays clean. */
   @Test
   @Tag("long")
-  void lostPrimaryIsNotReady() {
+  void clusterWithLostPrimaryIsReportedNotReady() {
     system.dashboard().awaitHealthy();
     LabNode primary = system.catalog().primary().orElseThrow();
     LabNode standby = RunningSystem.standbyOf(system.catalog());
@@ -305,7 +305,7 @@ final class MetricsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "65536", "x", "", "-1"})
-  void rejectsInvalidPort(String port) {
+  void exporterDiscoveryRejectsInvalidPort(String port) {
     String path = "/sd/v1/prometheus?port=" + port;
 
     assertThat(system.dashboard().client().send("GET", path, "").status()).isEqualTo(400);

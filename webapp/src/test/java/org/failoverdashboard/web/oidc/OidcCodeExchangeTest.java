@@ -186,7 +186,7 @@ final class OidcCodeExchangeTest {
           Zitadel  | {}                                        | {"profile/preferred_username":"jane","openid/urn:zitadel:iam:org:project:roles":{"dba":{"2718":"example.com"}}}
           Google   | {"email/email":"jane@example.com","openid/hd":"example.com"} | {}
           """)
-  void documentedSettingsWorkForEachProvider(String name, String token, String userInfo)
+  void documentedSettingsSignInUserForEachProvider(String name, String token, String userInfo)
       throws Exception {
     for (BinaryOperator<String> choice :
         List.<BinaryOperator<String>>of((first, last) -> first, (first, last) -> last)) {
@@ -277,7 +277,7 @@ final class OidcCodeExchangeTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {429, 500, 503})
-  void aUserInfoServerErrorMeansUnavailable(int status) throws Exception {
+  void userInfoServerErrorReportsProviderAsUnavailable(int status) throws Exception {
     fake.idToken = fake.sign(validClaims().claim("groups", null).build());
     fake.userInfoErrorStatus = status;
 
@@ -289,7 +289,7 @@ final class OidcCodeExchangeTest {
   }
 
   @Test
-  void aTokenEndpointServerErrorMeansUnavailable() {
+  void tokenEndpointServerErrorReportsProviderAsUnavailable() {
     fake.status = 503;
 
     assertThat(catchThrowableOfType(SignInRefusedException.class, this::exchange).refusal())
@@ -298,7 +298,7 @@ final class OidcCodeExchangeTest {
 
   /** As Zitadel names roles: each with the organisations that gave it. */
   @Test
-  void rolesMayBeTheFieldsOfAnObject() throws Exception {
+  void readsRolesFromFieldNamesOfObjectClaim() throws Exception {
     String claim = "urn:zitadel:iam:org:project:roles";
     fake.idToken =
         fake.sign(
@@ -312,7 +312,7 @@ final class OidcCodeExchangeTest {
 
   /** As Entra ID marks it, in both ways. */
   @Test
-  void aGroupOverageDoesNotRevokePermissions() throws Exception {
+  void groupOverageClaimDoesNotRevokePermissions() throws Exception {
     for (var overageClaim :
         Map.of("_claim_names", Map.of("groups", "src1"), "hasgroups", true).entrySet()) {
       fake.idToken =

@@ -170,7 +170,7 @@ final class OidcConfigurationIT {
   }
 
   @Test
-  void expiredSessionEndsAndProviderSignsInAgain() throws Exception {
+  void expiredSessionTriggersNewSignInThroughProvider() throws Exception {
     signIn("vera", "/account");
     // An open page would redirect by itself and interrupt the navigation below.
     page.navigate("about:blank");

@@ -21,7 +21,7 @@ final class SettingsReaderTest {
               "FAILOVER_SECRET_KEY", "a key"));
 
   @Test
-  void minimalSettingsSuffice() {
+  void acceptsMinimalOidcSettings() {
     OidcSettings settings = read().settings().orElseThrow();
 
     assertThat(read().wrong()).isEmpty();
@@ -35,7 +35,7 @@ final class SettingsReaderTest {
   }
 
   @Test
-  void nothingIsConfiguredWithoutAnIssuer() {
+  void oidcIsDisabledWithoutIssuer() {
     environment.clear();
 
     assertThat(read()).isEqualTo(new SettingsReader.Read(Optional.empty(), java.util.List.of()));

@@ -31,7 +31,7 @@ final class ArchiveGapPageIT {
   }
 
   @Test
-  void alertLastsUntilTheGapIsDismissedOnThePage() {
+  void archiveGapAlertStaysOpenUntilDismissedOnThePage() {
     storeGap();
     try (DashboardBrowser browser = new DashboardBrowser(system, BrowserProfile.LIGHT)) {
       browser.signIn("/clusters/orders").awaitLive();
@@ -48,7 +48,7 @@ final class ArchiveGapPageIT {
   }
 
   @Test
-  void commandDismissesTheGapOnce() throws IOException, InterruptedException {
+  void cliCommandDismissesArchiveGapOnce() throws IOException, InterruptedException {
     storeGap();
     JsonNode key =
         client

@@ -24,7 +24,7 @@ final class AuditIT extends BrowserTestBase {
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS xxx", Locale.ROOT);
 
   @Test
-  void filtersFindUserActions() {
+  void auditFiltersFindUserActions() {
     pauseAndResume("before the zebrafish arrives", "the zebrafish swims");
 
     dashboardBrowser.signIn("/audit");
@@ -52,7 +52,7 @@ final class AuditIT extends BrowserTestBase {
   }
 
   @Test
-  void restPagesByCursorAndExportsLines() {
+  void restApiPaginatesByCursorAndExportsJsonLines() {
     pauseAndResume("a narwhal", "no narwhal");
 
     JsonNode first = client().get("/api/v1/audit?text=narwhal&limit=1");
@@ -81,7 +81,7 @@ final class AuditIT extends BrowserTestBase {
         "/export?format=xml",
         "/export?to=now"
       })
-  void invalidRequestReturnsProblem(String query) {
+  void invalidAuditRequestReturnsProblemDetails(String query) {
     var answer = client().send("GET", "/api/v1/audit" + query, "");
 
     assertThat(answer.status()).isEqualTo(400);

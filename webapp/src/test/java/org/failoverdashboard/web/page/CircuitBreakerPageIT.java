@@ -50,7 +50,7 @@ final class CircuitBreakerPageIT extends BrowserTestBase {
   }
 
   @Test
-  void isShownOnEveryPageAndReleasedWithAReason() {
+  void trippedBreakerIsShownOnEveryPageAndReleasedWithAReason() {
     dashboardBrowser.signIn("/audit").awaitLive();
     Locator notice = dashboardBrowser.find("#notices [data-key=storm_brake]");
     assertThat(notice).containsText("of 5 clusters are failing at once");

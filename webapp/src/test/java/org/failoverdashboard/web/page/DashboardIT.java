@@ -170,7 +170,7 @@ final class DashboardIT extends BrowserFaultTestBase {
   }
 
   @Test
-  void shortcutFreezesAndResumesUpdates() {
+  void keyboardShortcutFreezesAndResumesLiveUpdates() {
     dashboardBrowser.signIn("/").awaitLive();
 
     page.keyboard().press("f");

@@ -24,7 +24,7 @@ class DisplayFormatTest {
   private final DisplayFormat displayFormat = new DisplayFormat();
 
   @Test
-  void labelsStoredNames() {
+  void formatsStoredEnumNamesAsDisplayLabels() {
     assertThat(displayFormat.actorKind("observer")).isEqualTo("instance");
     assertThat(displayFormat.actorKind("person")).isEqualTo("user");
     assertThat(displayFormat.actorKind("rule")).isEqualTo("rule");
@@ -46,7 +46,7 @@ class DisplayFormatTest {
   }
 
   @Test
-  void unknownLagBreaksLineAndOutageDrawsBar() {
+  void chartShowsUnknownLagAsGapAndOutageAsBar() {
     Point knownLag = point(0, 1, new Band(1, 1, 2, 2));
     Point peakLag = point(1, 1, new Band(1, 1, 4, 4));
     Point outage = point(2, 0, null);
@@ -67,7 +67,7 @@ class DisplayFormatTest {
   }
 
   @Test
-  void rpoIsUnknownWhenPromotionRecordedNone() {
+  void rpoIsUnknownWhenPromotionRecordedNoLossEstimate() {
     assertThat(displayFormat.rpo(incident(null, null))).isEqualTo("–");
     assertThat(displayFormat.rpo(incident("orders-us", null))).isEqualTo("unknown");
     assertThat(displayFormat.rpo(incident("orders-us", 0L))).isEqualTo("0 B");

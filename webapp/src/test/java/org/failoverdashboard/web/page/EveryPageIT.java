@@ -72,15 +72,15 @@ final class EveryPageIT {
   @ParameterizedTest
   @EnumSource(names = {"LIGHT", "DARK"})
   @Tag("long")
-  void isAccessibleOnADesktop(BrowserProfile browserProfile) {
-    isAccessibleFitsAndRunsWithoutErrors(browserProfile);
+  void everyPageIsAccessibleOnDesktop(BrowserProfile browserProfile) {
+    everyPageIsAccessibleFitsScreenAndRunsWithoutErrors(browserProfile);
   }
 
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"LIGHT", "DARK"})
-  void isAccessibleFitsAndRunsWithoutErrors(BrowserProfile browserProfile) {
+  void everyPageIsAccessibleFitsScreenAndRunsWithoutErrors(BrowserProfile browserProfile) {
     system.dashboard().awaitHealthy();
     try (DashboardBrowser dashboardBrowser = new DashboardBrowser(system, browserProfile)) {
       dashboardBrowser.open("/login.xhtml");
@@ -117,7 +117,7 @@ final class EveryPageIT {
   @ParameterizedTest
   @ValueSource(ints = {1_366, 1_920})
   @Tag("long")
-  void fitsDesktopScreens(int width) {
+  void everyPageFitsDesktopScreens(int width) {
     for (BrowserProfile browserProfile :
         new BrowserProfile[] {BrowserProfile.LIGHT, BrowserProfile.DARK}) {
       try (DashboardBrowser dashboardBrowser = new DashboardBrowser(system, browserProfile)) {

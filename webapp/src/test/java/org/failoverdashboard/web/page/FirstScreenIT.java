@@ -41,7 +41,7 @@ final class FirstScreenIT extends BrowserFaultTestBase {
   private static final long LIVE_LIMIT_MS = 5_000;
 
   @Test
-  void healthyClusterShowsVerdictAndTopology() {
+  void healthyClusterShowsStatusSummaryAndTopology() {
     dashboardBrowser.signIn("/clusters/orders");
     assertThat(verdict()).containsText("Ready for failover");
     dashboardBrowser.assertOnFirstScreen("healthy", "#verdict", ".next-step", "#topology .box");
@@ -53,7 +53,7 @@ final class FirstScreenIT extends BrowserFaultTestBase {
   }
 
   @Test
-  void blockedFailoverShowsCauseAndOffersAForcedOne() {
+  void blockedFailoverShowsCauseAndOffersForcedFailover() {
     LabNode primary = system.catalog().primary().orElseThrow();
     dashboardBrowser.signIn("/clusters/catalog").awaitLive();
     primary.server().pause();
@@ -107,7 +107,7 @@ final class FirstScreenIT extends BrowserFaultTestBase {
   }
 
   @Test
-  void lostDataIsTheHeadlineAfterTheClusterRecovers() {
+  void dataLossStaysInHeadlineAfterClusterRecovers() {
     LabNode primary = system.catalog().primary().orElseThrow();
     LabNode standby = RunningSystem.standbyOf(system.catalog());
     dashboardBrowser.signIn("/clusters/catalog").awaitLive();
@@ -132,7 +132,7 @@ final class FirstScreenIT extends BrowserFaultTestBase {
   }
 
   @Test
-  void throttledPageNeverCallsAnOldStateLive() {
+  void throttledPageNeverLabelsStaleStateAsLive() {
     LabNode primary = system.orders().primary().orElseThrow();
     dashboardBrowser.signIn("/clusters/orders").awaitLive();
     JsonObject throttling = new JsonObject();

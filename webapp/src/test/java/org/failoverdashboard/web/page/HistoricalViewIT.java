@@ -82,7 +82,7 @@ final class HistoricalViewIT {
   }
 
   @Test
-  void historyMatchesLiveUpdates() {
+  void historicalStatesMatchEarlierLiveUpdates() {
     assertThat(diagnoses()).contains("PRIMARY_DEAD", "HEALTHY");
 
     pushedStates.forEach((timestamp, liveState) ->
@@ -112,7 +112,7 @@ final class HistoricalViewIT {
   }
 
   @Test
-  void replaySliderMatchesLiveUpdates() {
+  void replaySliderShowsSameStatesAsLiveUpdates() {
     browsers.push(new DashboardBrowser(system, BrowserProfile.LIGHT));
     browser().signIn("/incidents/" + incident).awaitLive();
     Locator slider = browser().find("#player input[type=range]");
@@ -218,7 +218,7 @@ final class HistoricalViewIT {
   }
 
   @Test
-  void invalidHistoryRequestReturnsProblem() {
+  void invalidHistoryRequestReturnsProblemDetails() {
     String future = system.time().now().plusSeconds(3_600).toString();
 
     assertThat(problemFor("/status?as_of=" + future)).contains("is in the future");
@@ -241,7 +241,7 @@ final class HistoricalViewIT {
   }
 
   @Test
-  void reevaluationWithDifferentPolicyChangesNothing() {
+  void reevaluationWithDifferentPolicyHasNoSideEffects() {
     browsers.push(new DashboardBrowser(system, BrowserProfile.PHONE));
     browser().signIn("/incidents/" + incident).awaitLive();
     JsonNode before = get("");
@@ -279,7 +279,7 @@ final class HistoricalViewIT {
   }
 
   @Test
-  void invalidReevaluationReturnsProblem() {
+  void invalidReevaluationRequestReturnsProblemDetails() {
     assertThat(reevaluate("{}").body().toString()).contains("name at least one value");
     assertThat(reevaluate("{\"silence_limit_ms\": 1}").body().toString())
         .contains("policy.silence_limit_ms");

@@ -36,7 +36,7 @@ final class IncidentBannersIT extends BrowserTestBase {
   }
 
   @Test
-  void overflowCountsBlockedIncidents() {
+  void overflowLinkCountsHiddenBlockedIncidents() {
     messageFixture.addIncidents(7, "BLOCKED").addIncidents(1, "RUNNING");
     openWithFakeSocket();
 

@@ -65,7 +65,7 @@ final class IncidentReportIT extends BrowserFaultTestBase {
   }
 
   @Test
-  void asynchronousFailoverStaysOpenUntilRejoinAndLossReview() {
+  void asynchronousFailoverIncidentStaysOpenUntilRejoinAndLossReview() {
     system.dashboard().awaitHealthy();
     LabNode oldPrimary = system.catalog().primary().orElseThrow();
     // The former primary cannot rejoin while the other node's replication port is unreachable.
@@ -189,7 +189,7 @@ final class IncidentReportIT extends BrowserFaultTestBase {
   }
 
   @Test
-  void invalidRequestReturnsProblem() {
+  void invalidIncidentRequestReturnsProblemDetails() {
     String unknownIncidentPath = "/api/v1/incidents/00000000-0000-7000-8000-000000000000";
 
     assertThat(status("GET", unknownIncidentPath + "/report", "")).isEqualTo(404);

@@ -172,7 +172,7 @@ final class InventoryPagesIT extends BrowserTestBase {
   }
 
   @Test
-  void unreachableNodeIsRejected() {
+  void addingUnreachableNodeIsRejected() {
     dashboardBrowser.signIn("/inventory/clusters/catalog/nodes/new");
     dashboardBrowser.fill("name", "catalog-nowhere");
     page.locator("[id='form:region']").selectOption("us-west-2");

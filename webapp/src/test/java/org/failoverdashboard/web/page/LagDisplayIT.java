@@ -87,7 +87,7 @@ final class LagDisplayIT extends BrowserTestBase {
 
   @Test
   @Tag("long")
-  void displayedStatementResumesPausedReplay() throws Exception {
+  void suggestedSqlStatementResumesPausedReplay() throws Exception {
     SqlClient.on(standby).execute("select pg_wal_replay_pause()");
     page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(ColorScheme.DARK));
     dashboardBrowser.signIn("/clusters/catalog").awaitLive();
@@ -104,7 +104,7 @@ final class LagDisplayIT extends BrowserTestBase {
 
   @Test
   @Tag("long")
-  void absentStandbyShowsWhenItsWalIsRemoved() throws Exception {
+  void disconnectedStandbyShowsForecastOfWalRemoval() throws Exception {
     simulate("outage");
     String forecast = standby.name() + " can lose the WAL it needs";
 

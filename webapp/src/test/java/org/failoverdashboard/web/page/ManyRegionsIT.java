@@ -29,7 +29,7 @@ final class ManyRegionsIT {
 
   @ParameterizedTest
   @EnumSource
-  void showsReadableCellPerRegionWorstFirst(BrowserProfile browserProfile) {
+  void showsOneReadableCellPerRegionSortedWorstFirst(BrowserProfile browserProfile) {
     try (DashboardBrowser dashboardBrowser = signIn(browserProfile)) {
       new FakeLiveSocket(dashboardBrowser, many::snapshot);
       openOverview(dashboardBrowser);

@@ -160,7 +160,7 @@ final class OnCallIT extends BrowserFaultTestBase {
   }
 
   @Test
-  void clusterWithoutCandidateIsNotHealthy() throws SQLException {
+  void clusterWithoutFailoverCandidateIsNotShownAsHealthy() throws SQLException {
     LabNode standby =
         system.catalog().nodes().stream()
             .filter(node -> !node.isPrimary())

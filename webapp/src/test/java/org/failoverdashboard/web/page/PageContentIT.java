@@ -233,7 +233,7 @@ final class PageContentIT extends BrowserFaultTestBase {
   }
 
   @Test
-  void changesWhileFrozenAppearOnResume() {
+  void changesMadeWhilePageIsFrozenAppearOnResume() {
     dashboardBrowser.signIn("/clusters/catalog").awaitLive();
     try (DashboardBrowser other = new DashboardBrowser(system, BrowserProfile.DARK)) {
       other.signIn("/clusters/catalog").awaitLive();

@@ -85,7 +85,7 @@ final class RangeChartsIT extends BrowserTestBase {
   }
 
   @Test
-  void regionsAndNodesHaveTheirCharts() {
+  void regionAndNodePagesShowTheirOwnCharts() {
     LabNode node = system.catalog().nodes().getFirst();
     dashboardBrowser.signIn("/regions/" + node.region()).awaitLive();
     assertThat(dashboardBrowser.find(".range-charts .u-legend").first()).containsText(node.name());

@@ -43,7 +43,7 @@ final class SimulateIT {
   }
 
   @Test
-  void labLagAppearsInChartAndMapUntilStopped() {
+  void simulatedLagInLabAppearsInChartAndMapUntilStopped() {
     String before = client().get("/api/v1/inventory").asText();
     client()
         .postYaml(IMPORT_PATH, before.replaceAll("lag_warning_ms: \\d+", "lag_warning_ms: 1000"));
@@ -112,7 +112,7 @@ final class SimulateIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"node", "link", "region"})
-  void labFaultsAreRealUntilStopped(String kind) {
+  void simulatedFaultsAffectRealLabServersUntilStopped(String kind) {
     LabNode standby = standbyOf(system.catalog());
     Locator row = dashboardBrowser.find("#nodes-table tr[data-node='" + standby.name() + "']");
     dashboardBrowser.signIn("/simulate");
@@ -149,7 +149,7 @@ final class SimulateIT {
   }
 
   @Test
-  void faultOutsideLabIsDisplayOnly() {
+  void simulatedFaultOutsideLabChangesOnlyTheDisplay() {
     String before = client().get("/api/v1/inventory").asText();
     client().postYaml(IMPORT_PATH, system.externalInventory());
     try {

@@ -14,7 +14,8 @@ final class SynchronousStatusTest {
     "true, async, UNMET",
     "true, quorum, MANAGED"
   })
-  void statusFollowsPolicyAndStandbys(boolean managed, String syncState, SynchronousStatus status) {
+  void synchronousStatusDependsOnPolicyAndStandbyStates(
+      boolean managed, String syncState, SynchronousStatus status) {
     assertThat(SynchronousStatus.of(managed, List.of("async", syncState))).isEqualTo(status);
   }
 }

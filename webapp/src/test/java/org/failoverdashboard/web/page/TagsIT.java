@@ -35,7 +35,7 @@ final class TagsIT extends BrowserTestBase {
   }
 
   @Test
-  void tagFilterCombinesWithOthersAndIsKeptInUrl() {
+  void tagFilterCombinesWithOtherFiltersAndIsKeptInUrl() {
     dashboardBrowser.signIn("/inventory/clusters/catalog");
     assertThat(dashboardBrowser.field("tags")).hasValue("team:shop, tier-2");
     page.locator("summary:has-text('Safeguards')").click();

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ParseErrorsTest {
   @ParameterizedTest
   @ValueSource(strings = {"{\"a\": 1,}", "[1,]"})
-  void namesATrailingComma(String json) {
+  void parseErrorMentionsTrailingComma(String json) {
     assertThatThrownBy(() -> new JsonMapper().readTree(json))
         .isInstanceOfSatisfying(
             JsonProcessingException.class,
@@ -21,7 +21,7 @@ class ParseErrorsTest {
   }
 
   @Test
-  void namesTheQuotesAroundANumber() {
+  void parseErrorSuggestsRemovingQuotesAroundNumber() {
     assertThatThrownBy(() -> InventoryYaml.read("clusters: [{nodes: [{port: '5433'}]}]"))
         .isInstanceOfSatisfying(
             JsonProcessingException.class,

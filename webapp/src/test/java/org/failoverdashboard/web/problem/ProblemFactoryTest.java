@@ -50,7 +50,7 @@ class ProblemFactoryTest {
   }
 
   @Test
-  void connectionLossIsUnavailableButSqlErrorIsInternal() {
+  void mapsConnectionLossToUnavailableAndSqlErrorToInternal() {
     assertThat(problemFor(new IllegalStateException(new SQLException("gone", "08006"))).status())
         .isEqualTo(503);
     assertThat(ProblemFactory.of(new IllegalStateException(new SQLException("no table", "42P01"))))
@@ -103,7 +103,7 @@ class ProblemFactoryTest {
   }
 
   @Test
-  void problemNeverQuotesTheDocument() {
+  void problemResponseNeverQuotesSubmittedDocument() {
     String secret = "clusters: [{name: a, nodes: [{port: hunter2}, {password: hunter2]";
     assertThat(problemFor(parseError(secret)).toString()).doesNotContain("hunter2");
     assertThat(problemFor(parseError("regions: \"hunter2")).toString()).doesNotContain("hunter2");

@@ -102,7 +102,7 @@ final class RegionMovesIT {
   /** Every server there is killed at once, as a lost region's are; nothing brings them back. */
   @Test
   @Order(Integer.MAX_VALUE)
-  void aLostRegionHasOneReport() {
+  void regionLossProducesOneCombinedReport() {
     Eventually.holds("all to do well", () -> blockers(preview()).keySet().equals(Set.of("alone")));
     clusters().forEach(cluster -> homeNode(cluster).server().killHost());
     JsonNode report;
@@ -142,7 +142,7 @@ final class RegionMovesIT {
 
   /** The rules replace it while the move is held, or has gone on. */
   @Test
-  void primaryLostBeforeItsTurnCountsAsMoved() {
+  void primaryThatFailsOverBeforeItsSwitchoverCountsAsMoved() {
     Eventually.holds("all to do well", () -> blockers(preview()).keySet().equals(Set.of("alone")));
     String id = requestMove("evacuate", "new racks").body().path("move").path("id").asText();
     assertThat(postMoveAction(id, "hold").status()).isEqualTo(200);
@@ -162,7 +162,7 @@ final class RegionMovesIT {
   }
 
   @Test
-  void pausedClusterStaysWithReasonUntilResumed() {
+  void pausedClusterIsNotMovedUntilResumedAndShowsReason() {
     Eventually.holds("all to do well", () -> blockers(preview()).keySet().equals(Set.of("alone")));
     JsonNode finishedMove;
     assertThat(postSearchAction("pause").status()).isEqualTo(200);

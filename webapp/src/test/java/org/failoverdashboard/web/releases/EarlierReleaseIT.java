@@ -64,7 +64,7 @@ final class EarlierReleaseIT {
   }
 
   @Test
-  void keepsIncidents() {
+  void upgradeKeepsIncidents() {
     JsonNode incidents = client.get("/api/v1/incidents?limit=100").path("items");
 
     for (JsonNode incident : expected.path("incidents")) {
@@ -79,7 +79,7 @@ final class EarlierReleaseIT {
   }
 
   @Test
-  void keepsEventsWithEveryField() {
+  void upgradeKeepsEventsWithEveryField() {
     JsonNode last = expected.path("last_event");
     JsonNode events = client.get("/api/v1/events?limit=200").path("items");
 
@@ -95,7 +95,7 @@ final class EarlierReleaseIT {
   }
 
   @Test
-  void keepsUsersAndApiKeys() throws Exception {
+  void upgradeKeepsUsersAndApiKeys() throws Exception {
     JsonNode users = client.get("/api/v1/people").path("items");
     String secret = expected.path("key_secret").asText();
     JsonNode key =
@@ -129,7 +129,7 @@ final class EarlierReleaseIT {
 
   /** A setting that the release did not have must get the value that keeps its behavior. */
   @Test
-  void storedClustersKeepTheirBehavior() {
+  void upgradeKeepsPolicyValuesOfStoredClusters() {
     JsonNode policy = client.get("/api/v1/clusters/legacy/policy");
 
     Map.of(
@@ -151,7 +151,7 @@ final class EarlierReleaseIT {
 
   /** The first fixture lists no policy, scheduled switchovers or channels. */
   @Test
-  void keepsConfiguration() {
+  void upgradeKeepsConfiguration() {
     assertThat(client.get("/api/v1/clusters/legacy").path("paused").asBoolean()).isTrue();
     assertThat(expected.path("policy").properties())
         .isSubsetOf(client.get("/api/v1/clusters/legacy/policy").properties());
@@ -175,7 +175,7 @@ final class EarlierReleaseIT {
   }
 
   @Test
-  void servesEveryPublishedOperation() throws IOException {
+  void apiHasNoBreakingChangesSinceEarlierRelease() throws IOException {
     assertThat(
             OpenApiDiff.breakingChanges(
                 release.json("openapi.json"), client.get("/openapi?format=JSON")))
@@ -183,7 +183,7 @@ final class EarlierReleaseIT {
   }
 
   @Test
-  void standardAndOriginalPathsHaveTheSameResultsAndPermissions() throws Exception {
+  void currentAndLegacyApiPathsHaveSameResultsAndPermissions() throws Exception {
     String viewerKey =
         client
             .send("POST", "/api/v1/keys", "{\"name\":\"aliases\",\"grants\":[\"viewer\"]}")

@@ -25,7 +25,7 @@ final class OpenApiCompatibilityTest {
 
   @ParameterizedTest
   @EnumSource
-  void keepsPathsParametersFieldsAndSchemaNames(ReleaseFixture release) throws IOException {
+  void keepsReleasedPathsParametersFieldsAndSchemaNames(ReleaseFixture release) throws IOException {
     JsonNode previousSpec = release.json("openapi.json");
 
     assertThat(OpenApiDiff.breakingChanges(previousSpec, current)).isEmpty();

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Pins the Java names that are stored or sent as data. Names may be added, but never changed. */
 final class StoredNamesTest {
   @Test
-  void snapshotsKeepEveryComponentConstantAndSealedMember() throws IOException {
+  void snapshotsKeepReleasedFieldEnumAndSubtypeNames() throws IOException {
     assertKeepsNames(DecisionSnapshot.class, "snapshot-names.txt");
   }
 

@@ -47,7 +47,7 @@ class DurableResponseFilterTest {
   }
 
   @Test
-  void nonModifyingRequestsDoNotWait() {
+  void nonModifyingRequestsDoNotWaitForDurability() {
     runFilter("GET", false);
     status = 400;
     runFilter("PUT", false);

@@ -14,7 +14,7 @@ final class LostRowsFileTest {
   private final StringBuilder file = new StringBuilder();
 
   @Test
-  void csvDistinguishesNullAndEscapesFormulas() throws IOException {
+  void csvDistinguishesNullFromEmptyAndEscapesFormulas() throws IOException {
     LostRowsFile.writeCsv(
         table("t", row(false, null), row(false, ""), row(true, "=A1,\"x\"")), file);
 

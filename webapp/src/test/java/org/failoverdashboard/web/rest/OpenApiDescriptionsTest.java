@@ -75,7 +75,7 @@ final class OpenApiDescriptionsTest {
   }
 
   @Test
-  void everyEntryIsPublishedOnAnExistingSchemaOrProperty() {
+  void everyDescriptionIsPublishedOnExistingSchemaOrProperty() {
     assertThat(texts.stringPropertyNames())
         .isNotEmpty()
         .filteredOn(key -> !publishedText(key).equals(texts.getProperty(key)))

@@ -15,7 +15,7 @@ class PageQueryTest {
   private final PageQuery query = new PageQuery();
 
   @Test
-  void startsAtNewestWithoutCursor() {
+  void pageStartsAtNewestItemWithoutCursor() {
     assertThat(query.cursorPosition()).isNull();
     assertThat(query.cursorId()).isNull();
     assertThat(query.limit()).isEqualTo(50);

@@ -19,7 +19,7 @@ final class PathAliasesTest {
     "/clusters/a/scheduled-switchovers/1/cancel, /clusters/a/appointments/1/call-off",
     "/clusters/rights/nodes/privileges/privileges, /clusters/rights/nodes/privileges/rights"
   })
-  void translatesInBothDirections(String standardPath, String originalPath) {
+  void translatesBetweenOriginalAndStandardPaths(String standardPath, String originalPath) {
     assertThat(rewrite(standardPath)).hasToString(API_ROOT + originalPath);
     assertThat(rewrite(originalPath)).hasToString(API_ROOT + originalPath);
     assertThat(PathAliases.toStandard(originalPath)).isEqualTo(standardPath);

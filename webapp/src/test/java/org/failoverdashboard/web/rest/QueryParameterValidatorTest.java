@@ -35,7 +35,9 @@ class QueryParameterValidatorTest {
   })
   void rejectsUnknownParametersAndInvalidBooleans(
       String name, String value, String expectedReason) {
-    assertThat(QueryParameterValidator.validate(IMPORT_PARAMETERS, Map.of(name, List.of(value))))
+    assertThat(
+            QueryParameterValidator.validateParameters(
+                IMPORT_PARAMETERS, Map.of(name, List.of(value))))
         .singleElement()
         .satisfies(violation -> assertThat(violation.reason()).contains(expectedReason));
   }
@@ -43,7 +45,8 @@ class QueryParameterValidatorTest {
   @Test
   void acceptsValidParameters() {
     assertThat(
-            QueryParameterValidator.validate(IMPORT_PARAMETERS, Map.of("dry_run", List.of("True"))))
+            QueryParameterValidator.validateParameters(
+                IMPORT_PARAMETERS, Map.of("dry_run", List.of("True"))))
         .isEmpty();
   }
 
@@ -52,10 +55,14 @@ class QueryParameterValidatorTest {
     Map<String, Class<?>> parameterTypes =
         QueryParameterValidator.declaredParameters(method(DiscoveryResource.class, "admission"));
 
-    assertThat(QueryParameterValidator.validate(parameterTypes, Map.of("port", List.of("5433"))))
+    assertThat(
+            QueryParameterValidator.validateParameters(
+                parameterTypes, Map.of("port", List.of("5433"))))
         .isEmpty();
     for (String port : List.of("abc", "", "99999999999")) {
-      assertThat(QueryParameterValidator.validate(parameterTypes, Map.of("port", List.of(port))))
+      assertThat(
+              QueryParameterValidator.validateParameters(
+                  parameterTypes, Map.of("port", List.of(port))))
           .singleElement()
           .satisfies(
               violation -> assertThat(violation.reason()).contains("must be a whole number"));

@@ -16,7 +16,7 @@ class RangeQueryTest {
   private final RangeQuery query = new RangeQuery();
 
   @Test
-  void defaultsToTheLastHour() {
+  void rangeDefaultsToLastHour() {
     assertThat(query.parse(NOW)).isEqualTo(new Range(NOW.minusSeconds(3_600), NOW, 500));
   }
 
@@ -40,7 +40,7 @@ class RangeQueryTest {
   }
 
   @Test
-  void aRangeBeyondAllHistoryIsRefused() {
+  void rejectsRangeStartingBeforeMaximumHistoryAge() {
     query.from = "1980-01-01T00:00:00Z";
     assertRejected("from:");
   }

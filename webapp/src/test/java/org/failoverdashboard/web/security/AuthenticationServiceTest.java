@@ -33,7 +33,7 @@ class AuthenticationServiceTest {
 
   /** Liberty would write the damaged token to its log. */
   @Test
-  void aBearerTokenWithABadSignatureIsNotSentToLiberty() {
+  void bearerTokenWithBadSignatureIsNotPassedToLibertyServer() {
     Exchange jane = new Exchange();
     sessions.begin(OnlyJane.JANE, jane.request(), jane.response());
     String token = jane.cookie(SessionCookies.ACCESS);
@@ -109,7 +109,7 @@ class AuthenticationServiceTest {
 
   /** A hash takes a third of a second; a refusal takes one for every name. */
   @Test
-  void aNonLocalNameIsCheckedInLdapFirst() throws SignInRefusedException {
+  void nonLocalUserNameIsCheckedInLdapFirst() throws SignInRefusedException {
     List<String> calls = new ArrayList<>();
     OnlyJane localUsers =
         new OnlyJane() {

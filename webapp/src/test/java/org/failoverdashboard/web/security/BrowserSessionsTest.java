@@ -73,7 +73,7 @@ class BrowserSessionsTest {
   }
 
   @Test
-  void changedStampEndsAllSessions() {
+  void changedSecurityStampEndsAllSessions() {
     users.stamp++;
 
     assertThat(authenticate(browser)).isEmpty();
@@ -113,6 +113,6 @@ class BrowserSessionsTest {
     HttpServletRequest request = exchange.request();
     return sessions
         .findUserByCookie(request)
-        .or(() -> sessions.renew(request, exchange.response()));
+        .or(() -> sessions.renewSession(request, exchange.response()));
   }
 }

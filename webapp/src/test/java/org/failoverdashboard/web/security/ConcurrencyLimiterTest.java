@@ -8,7 +8,7 @@ class ConcurrencyLimiterTest {
   private final ConcurrencyLimiter concurrencyLimiter = new ConcurrencyLimiter(3, 2);
 
   @Test
-  void oneAddressCannotExhaustTheLimit() {
+  void oneClientAddressCannotExhaustConcurrencyLimit() {
     assertThat(concurrencyLimiter.tryAcquire("10.0.0.1")).isTrue();
     assertThat(concurrencyLimiter.tryAcquire("10.0.0.1")).isTrue();
     assertThat(concurrencyLimiter.tryAcquire("10.0.0.1")).isFalse();

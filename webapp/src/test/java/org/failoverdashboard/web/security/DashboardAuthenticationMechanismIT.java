@@ -232,7 +232,7 @@ final class DashboardAuthenticationMechanismIT {
   }
 
   @Test
-  void rejectsCrossOriginChange() throws Exception {
+  void rejectsCrossOriginWriteRequest() throws Exception {
     HttpRequest pauseRequest =
         request(
                 "/api/v1/clusters/orders/pause",
@@ -248,7 +248,7 @@ final class DashboardAuthenticationMechanismIT {
   }
 
   @Test
-  void reportsInvalidMaxLagField() throws Exception {
+  void invalidMaxLagParameterIsNamedInErrorResponse() throws Exception {
     HttpResponse<String> response =
         get("/lb/v1/clusters/orders/nodes/orders-us-east-1/replica?max_lag=-1s", null);
 
@@ -257,7 +257,7 @@ final class DashboardAuthenticationMechanismIT {
   }
 
   @Test
-  void anUnknownNodeIsNotFound() throws Exception {
+  void loadBalancerCheckReturnsNotFoundForUnknownNode() throws Exception {
     assertThat(get("/lb/v1/clusters/orders/nodes/nobody/any", null).statusCode()).isEqualTo(404);
   }
 

@@ -28,7 +28,7 @@ class GroupsTest {
   }
 
   @Test
-  void omitsGroupsThatDoNotFit() {
+  void omitsGroupsBeyondSizeLimit() {
     Groups groups = new Groups(List.of("viewer", "operator:orders"));
     int first = "\"viewer\",".length();
     int twoGroupsBytes = first + "\"operator:orders\",".length();

@@ -40,7 +40,7 @@ class JwtKeyPreloaderTest {
   }
 
   @Test
-  void loadsEachKeyOnceAsSoonAsItIsServed() {
+  void preloadsEachKeyOnceAsSoonAsItIsPublished() {
     preloader.preload();
     assertThat(verifiedTokens).isEmpty();
 

@@ -26,7 +26,7 @@ class LoginThrottleTest {
   private final LoginThrottle loginThrottle = new LoginThrottle(redis, time);
 
   @Test
-  void delayDoublesAfterFreeAttempts() {
+  void delayDoublesAfterUnthrottledAttemptsAreUsedUp() {
     failAttempts(loginThrottle, "jane", "10.0.0.1", 5);
     assertThat(attemptWithCorrectPassword("jane ", "10.0.0.2"))
         .isInstanceOf(AuthenticationResult.Authenticated.class);
@@ -59,7 +59,7 @@ class LoginThrottleTest {
   }
 
   @Test
-  void throttlesPerAddressAndPerName() {
+  void throttlesLoginsPerAddressAndPerUserName() {
     for (int i = 0; i < 60; i++) {
       failAttempts(loginThrottle, "name" + i, "10.0.0.1", 1);
     }
@@ -76,7 +76,7 @@ class LoginThrottleTest {
   /** A directory would find the same person by each. */
   @ParameterizedTest
   @ValueSource(strings = {"jané doe", "ｊａｎｅ doe", "jane\ufe00 doe", "jane   doe", "\u200bjanedoe"})
-  void nameVariantsShareOneCounter(String variant) {
+  void userNameVariantsShareOneFailureCounter(String variant) {
     failAttempts(loginThrottle, "jane doe", "10.0.0.1", 6);
 
     assertThat(attemptWithCorrectPassword(variant, "10.0.0.1"))
@@ -121,7 +121,7 @@ class LoginThrottleTest {
   }
 
   @Test
-  void concurrentChecksPerAddressAreLimitedToFreeAttempts() {
+  void concurrentPasswordChecksPerAddressCannotExceedUnthrottledAttempts() {
     AtomicInteger checkCount = new AtomicInteger();
 
     AuthenticationResult last = attemptNested(checkCount, 0);
@@ -145,7 +145,7 @@ class LoginThrottleTest {
   }
 
   @Test
-  void failedCheckReleasesItsAttempt() {
+  void passwordCheckErrorDoesNotConsumeLoginAttempt() {
     for (int i = 0; i < 60; i++) {
       assertThatThrownBy(() ->
               loginThrottle.attempt(
@@ -162,7 +162,7 @@ class LoginThrottleTest {
   }
 
   @Test
-  void outageAttemptsAreThrottledButNotCountedLater() {
+  void attemptsDuringOutageAreThrottledButNotCountedAfterwards() {
     for (int i = 0; i < 6; i++) {
       assertThatThrownBy(() -> attemptDuringOutage("jane", "10.0.0.1"))
           .isInstanceOf(LdapUnavailableException.class);
@@ -189,7 +189,7 @@ class LoginThrottleTest {
   }
 
   @Test
-  void countsLocallyWithoutRedis() {
+  void countsLoginFailuresLocallyWithoutRedis() {
     redis.unavailable = true;
     failAttempts(loginThrottle, "jane", "10.0.0.1", 6);
 

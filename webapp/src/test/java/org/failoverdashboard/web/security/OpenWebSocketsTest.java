@@ -24,7 +24,7 @@ class OpenWebSocketsTest {
   private final List<CloseReason> closeReasons = new ArrayList<>();
 
   @Test
-  void closesSocketOverLimitUntilAnotherLeaves() {
+  void rejectsWebSocketsOverLimitUntilAnotherCloses() {
     Session first = session("first");
 
     assertThat(sessions.admit(first)).isPresent();

@@ -11,7 +11,7 @@ final class FleetSizeMarkerTest {
   @TempDir private Path directory;
 
   @Test
-  void markerRecordsWhetherFleetIsSmall() {
+  void markerFileRecordsWhetherFleetIsSmall() {
     Path marker = directory.resolve("small-fleet");
     FleetSizeMarker size = new FleetSizeMarker(directory.toString(), true);
 

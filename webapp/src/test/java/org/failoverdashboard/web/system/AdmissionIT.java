@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 /** Real servers are checked, discovered and asked for their rights over REST. */
 final class AdmissionIT extends UnchangedInventory {
   @Test
-  void rejectsUnmonitorableServerAtTheOffendingField() throws IOException, InterruptedException {
+  void rejectsUnmonitorableServerAndNamesTheOffendingField()
+      throws IOException, InterruptedException {
     Credentials credentials = system.orders().observer();
     LabNode node = system.orders().nodes().getFirst();
     int httpPort = system.dashboard().program().uri().getPort();

@@ -60,7 +60,7 @@ final class AlertingDocumentIT {
   }
 
   @Test
-  void dryRunListsTheSecretThatANewServerResets() throws IOException, InterruptedException {
+  void dryRunListsSecretResetByChangingTheServer() throws IOException, InterruptedException {
     String document = DOCUMENT.formatted("lag");
     actions(
         adminRestClient.post(

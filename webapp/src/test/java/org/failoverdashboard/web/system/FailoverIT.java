@@ -51,7 +51,7 @@ final class FailoverIT {
   }
 
   @Test
-  void smallFleetTunesJvmAndWritesMarker() throws IOException {
+  void smallFleetTunesJvmAndWritesMarkerFile() throws IOException {
     LibertyServer liberty = system.dashboard().program().liberty();
 
     assertThat(ProcessHandle.of(liberty.pid()).orElseThrow().info().commandLine().orElseThrow())

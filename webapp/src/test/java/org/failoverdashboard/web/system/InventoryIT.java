@@ -24,7 +24,7 @@ final class InventoryIT extends UnchangedInventory {
   private final Time time = new SystemTime();
 
   @Test
-  void importKeepsThePauseAndListsResets() throws IOException, InterruptedException {
+  void importKeepsClusterPausedAndListsResetFields() throws IOException, InterruptedException {
     String document = system.externalInventory();
     adminRestClient.post(
         "/inventory/import",
@@ -251,7 +251,7 @@ final class InventoryIT extends UnchangedInventory {
   }
 
   @Test
-  void anUnknownKeyIsNamedWithItsLine() throws IOException, InterruptedException {
+  void importErrorNamesUnknownKeyAndItsLineNumber() throws IOException, InterruptedException {
     AdminRestClient.Answer response =
         adminRestClient.post(
             "/inventory/import", YAML, "regions: []\nclusters:\n  - {name: a, colour: red}\n");
@@ -273,7 +273,8 @@ final class InventoryIT extends UnchangedInventory {
 
   @ParameterizedTest
   @ValueSource(strings = {"dryrun=true", "dry_run=yes", "dry_run=1", "prune=false&dry-run=true"})
-  void mistypedDryRunAppliesNothing(String query) throws IOException, InterruptedException {
+  void importWithMistypedDryRunParameterAppliesNothing(String query)
+      throws IOException, InterruptedException {
     String document = "regions: [{code: wet, latitude: 1, longitude: 1}]";
 
     assertThat(adminRestClient.post("/inventory/import?" + query, YAML, document).status())
@@ -306,7 +307,7 @@ final class InventoryIT extends UnchangedInventory {
   }
 
   @Test
-  void unsupportedRequestsReturnProblems() throws IOException, InterruptedException {
+  void unsupportedRequestsReturnProblemDetails() throws IOException, InterruptedException {
     assertThat(adminRestClient.get("/nothing").header("Content-Type"))
         .startsWith("application/problem+json");
     AdminRestClient.Answer other = adminRestClient.post("/regions", "text/plain", "x");

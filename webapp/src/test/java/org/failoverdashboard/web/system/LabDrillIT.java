@@ -41,7 +41,7 @@ final class LabDrillIT {
   }
 
   @Test
-  void drillFailsOverAndMarksTheIncident() {
+  void drillFailsOverAndMarksIncidentAsSimulated() {
     client.postYaml(
         IMPORT_PATH, inventory.replaceAll("drills_allowed: false", "drills_allowed: true"));
     LabNode primary = system.orders().primary().orElseThrow();

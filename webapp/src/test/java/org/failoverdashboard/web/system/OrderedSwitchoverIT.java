@@ -216,7 +216,7 @@ final class OrderedSwitchoverIT {
     "/operations/7, 400",
     "/operations/00000000-0000-7000-8000-000000000000, 404"
   })
-  void unknownResourceReturnsProblem(String path, int status)
+  void unknownResourceReturnsProblemDetails(String path, int status)
       throws IOException, InterruptedException {
     AdminRestClient.Answer answer = adminRestClient.get(path);
 

@@ -94,7 +94,7 @@ final class PatroniOrdersIT {
   }
 
   @Test
-  void cloudNativePgReplacesPatroni() throws IOException, InterruptedException {
+  void configuringCloudNativePgReplacesPatroniSettings() throws IOException, InterruptedException {
     String resource = "\"cloudnativepg\": \"local/databases/far\"";
     assertThat(importFar(resource)).contains("cannot be combined with patroni");
     assertThat(importFar("\"cloudnativepg\": \"../databases/far\""))

@@ -75,7 +75,8 @@ final class PausesIT extends UnchangedInventory {
   }
 
   @Test
-  void nodeInMaintenanceIsExcludedWithReason() throws IOException, InterruptedException {
+  void nodeInMaintenanceIsExcludedFromPromotionWithReason()
+      throws IOException, InterruptedException {
     LabNode standby = standbyOf(system.orders());
     String path = "/clusters/orders/nodes/" + standby.name() + "/maintenance";
     assertThat(
@@ -113,7 +114,7 @@ final class PausesIT extends UnchangedInventory {
   }
 
   @Test
-  void inactiveCircuitBreakerCannotBeReleased() throws IOException, InterruptedException {
+  void untrippedCircuitBreakerCannotBeReleased() throws IOException, InterruptedException {
     JsonNode breaker = adminRestClient.get("/storm-brake").json();
     assertThat(breaker.path("on").asBoolean()).isFalse();
     assertThat(breaker.path("leads").asBoolean()).isTrue();

@@ -32,7 +32,7 @@ final class SetupIT {
   private DebianHosts hosts;
 
   @Test
-  void oneCommandProtectsACluster() throws IOException {
+  void singleSetupCommandEnablesFailoverForACluster() throws IOException {
     assertThat(DebianHosts.isSupported()).as("only root can create the hosts").isTrue();
     try (DebianHosts startedHosts = DebianHosts.start(directory, Programs.REPOSITORY)) {
       hosts = startedHosts;

@@ -48,7 +48,7 @@ final class WalRemovalIT {
   }
 
   @Test
-  void alertsBeforeAndAfterEachKindOfLoss() throws InterruptedException {
+  void alertsBeforeAndAfterEachKindOfWalLoss() throws InterruptedException {
     List<LabSpec> specs =
         List.of(
             spec("policy", "max_slot_wal_keep_size", "-1"),

@@ -62,7 +62,7 @@ class CsvServerListTest {
             + "failover\ta,b\tbilling\tbilling-fra\teu-central-1\tprimary\t10.1.0.4\t\r\n"
             + "failover\ta,b\tbilling\u00a0\tbilling-iad\tus-east-1\t\t10.2.0.4\t5433"
       })
-  void formatVariantsParseIdentically(String text) {
+  void csvFormatVariantsParseIdentically(String text) {
     List<NodeForm> nodes = billingNodes(text);
 
     assertThat(nodes).extracting(NodeForm::name).containsExactly("billing-fra", "billing-iad");
@@ -89,7 +89,7 @@ class CsvServerListTest {
   }
 
   @Test
-  void numbersAreReadAsSpreadsheetsShowThem() {
+  void parsesNumbersInSpreadsheetDisplayFormats() {
     String list = "cluster;host;port;region;lat;long\na;db1;%s;fra;5.011E+01;-8,68";
 
     for (String port : List.of("5432", "5.432", "5,432.00", "5\u2019432", "5\u00a0432,0")) {
@@ -127,7 +127,7 @@ class CsvServerListTest {
   }
 
   @Test
-  void hostInServerColumnIsNamedByFirstLabel() {
+  void nodeNameIsFirstLabelOfHostInServerColumn() {
     assertThat(billingNodes("cluster;Server\nbilling;DB1.example.com"))
         .extracting(NodeForm::name, NodeForm::host)
         .containsExactly(tuple("db1", "db1.example.com"));

@@ -27,7 +27,7 @@ class InventoryYamlTest {
   }
 
   @Test
-  void inventorySurvivesRoundTrip() throws IOException {
+  void inventorySurvivesYamlRoundTrip() throws IOException {
     InventoryForm form =
         new InventoryForm(
             List.of(
@@ -121,7 +121,7 @@ class InventoryYamlTest {
   }
 
   @Test
-  void alertingRoundTripsInTheSameDocument() throws IOException {
+  void alertingSettingsSurviveRoundTripWithInventory() throws IOException {
     AlertRoute route =
         new AlertRoute(
             new AlertScope(List.of(), List.of(), List.of("team:payments"), List.of(), List.of()),
@@ -154,7 +154,7 @@ class InventoryYamlTest {
   }
 
   @Test
-  void anAliasIsRefusedWithItsLine() {
+  void rejectsYamlAliasAndReportsItsLineNumber() {
     assertThatThrownBy(() -> read("regions: &all\n  - {code: a}\nclusters: *all\n"))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("(line 3) uses a YAML alias");
@@ -170,19 +170,19 @@ class InventoryYamlTest {
   }
 
   @Test
-  void depthIsBounded() {
+  void rejectsTooDeeplyNestedDocument() {
     String deepYaml = "regions: " + "[".repeat(1_000) + "]".repeat(1_000);
     assertThatThrownBy(() -> read(deepYaml)).isInstanceOf(JsonProcessingException.class);
   }
 
   @Test
-  void aSecondDocumentIsRefused() {
+  void rejectsFileWithSecondYamlDocument() {
     assertThatThrownBy(() -> read("regions: []\n---\nclusters: []\n"))
         .isInstanceOf(JsonProcessingException.class);
   }
 
   @Test
-  void aKeyGivenTwiceIsRefused() {
+  void rejectsDuplicateYamlKey() {
     assertThatThrownBy(() -> read("regions: []\nregions: []\n"))
         .isInstanceOf(JsonProcessingException.class);
   }

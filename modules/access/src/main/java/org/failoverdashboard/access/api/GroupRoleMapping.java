@@ -55,13 +55,13 @@ public record GroupRoleMapping(Map<String, List<RoleGrant>> byGroup) {
       throw new BadRoleMapException("\"" + entry + "\" is not GROUP=ROLE");
     }
     List<RoleGrant> grants = new ArrayList<>();
-    for (String right : grantsText.split("[ ,]+", -1)) {
+    for (String grantText : grantsText.split("[ ,]+", -1)) {
       grants.add(
-          RoleGrant.parse(right)
+          RoleGrant.parse(grantText)
               .orElseThrow(() ->
                   new BadRoleMapException(
                       "\""
-                          + right
+                          + grantText
                           + "\" of group "
                           + group
                           + " is not a valid role. Use viewer, operator, admin or"
@@ -82,14 +82,14 @@ public record GroupRoleMapping(Map<String, List<RoleGrant>> byGroup) {
 
   /** Returns a copy with normalized group names. Groups that become equal are merged. */
   public GroupRoleMapping withNormalizedNames(UnaryOperator<String> normalizer) {
-    Map<String, List<RoleGrant>> normalized = new LinkedHashMap<>();
+    Map<String, List<RoleGrant>> normalizedGrants = new LinkedHashMap<>();
     byGroup.forEach((group, grants) ->
-        normalized.merge(
+        normalizedGrants.merge(
             normalizer.apply(group),
             grants,
             (existingGrants, addedGrants) ->
                 Stream.concat(existingGrants.stream(), addedGrants.stream()).distinct().toList()));
-    return new GroupRoleMapping(normalized);
+    return new GroupRoleMapping(normalizedGrants);
   }
 
   /** Returns the mapping in configuration syntax. */

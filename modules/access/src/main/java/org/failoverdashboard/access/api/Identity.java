@@ -27,8 +27,8 @@ public record Identity(
     long stamp,
     @Nullable Instant until,
     @Nullable UUID session) {
-  private static final String PERSON = "person";
-  private static final String KEY = "key";
+  private static final String PERSON_KIND = "person";
+  private static final String API_KEY_KIND = "key";
 
   public Identity {
     grants = List.copyOf(grants);
@@ -36,11 +36,11 @@ public record Identity(
 
   public static Identity person(
       String name, List<RoleGrant> grants, boolean mustChangePassword, long stamp) {
-    return new Identity(PERSON, name, grants, mustChangePassword, stamp, null, null);
+    return new Identity(PERSON_KIND, name, grants, mustChangePassword, stamp, null, null);
   }
 
   public static Identity key(String name, List<RoleGrant> grants, long stamp, Instant expiresAt) {
-    return new Identity(KEY, name, grants, false, stamp, expiresAt, null);
+    return new Identity(API_KEY_KIND, name, grants, false, stamp, expiresAt, null);
   }
 
   /** Returns this identity bound to a session and its expiry. */
@@ -56,16 +56,16 @@ public record Identity(
 
   /** Returns whether this is a wall display key, which is read-only and never expires. */
   public boolean isScreen() {
-    return kind.equals(KEY) && ApiKey.NO_EXPIRY.equals(until);
+    return kind.equals(API_KEY_KIND) && ApiKey.NO_EXPIRY.equals(until);
   }
 
   public boolean isPerson() {
-    return kind.equals(PERSON);
+    return kind.equals(PERSON_KIND);
   }
 
   /** Returns the principal name. Usernames contain no colon, so users and keys cannot collide. */
   public String principal() {
-    return isPerson() ? name : KEY + ":" + name;
+    return isPerson() ? name : API_KEY_KIND + ":" + name;
   }
 
   public Actor actor() {

@@ -18,7 +18,7 @@ import org.failoverdashboard.common.secrets.Sha256;
  */
 final class BreachedPasswords {
   static final int FINGERPRINT_BYTES = 6;
-  private static final String FILE = "breached-passwords.bin";
+  private static final String RESOURCE_NAME = "breached-passwords.bin";
   private static final int UNUSED_BITS = Long.SIZE - FINGERPRINT_BYTES * Byte.SIZE;
   private static final long[] FINGERPRINTS = loadFingerprints();
 
@@ -39,9 +39,9 @@ final class BreachedPasswords {
   }
 
   private static long[] loadFingerprints() {
-    try (InputStream in = BreachedPasswords.class.getResourceAsStream(FILE)) {
+    try (InputStream in = BreachedPasswords.class.getResourceAsStream(RESOURCE_NAME)) {
       if (in == null) {
-        throw new IllegalStateException(FILE + " is missing from the class path.");
+        throw new IllegalStateException(RESOURCE_NAME + " is missing from the class path.");
       }
       byte[] bytes = in.readAllBytes();
       long[] fingerprints = new long[bytes.length / FINGERPRINT_BYTES];

@@ -34,14 +34,14 @@ public final class PasswordRules {
     if (password.codePoints().distinct().count() < MIN_DISTINCT_CHARACTERS) {
       return Optional.of("must have at least " + MIN_DISTINCT_CHARACTERS + " different characters");
     }
-    String lowerCase = password.toLowerCase(Locale.ROOT);
-    if (!name.isEmpty() && lowerCase.contains(name)) {
+    String lowerCasePassword = password.toLowerCase(Locale.ROOT);
+    if (!name.isEmpty() && lowerCasePassword.contains(name)) {
       return Optional.of("must not contain the name");
     }
-    List<String> commonWords = COMMON_WORDS.stream().filter(lowerCase::contains).toList();
+    List<String> commonWords = COMMON_WORDS.stream().filter(lowerCasePassword::contains).toList();
     // A common word is allowed with enough other characters.
     if (commonWords.stream()
-        .anyMatch(word -> lowerCase.length() - word.length() < MIN_LENGTH / 2)) {
+        .anyMatch(word -> lowerCasePassword.length() - word.length() < MIN_LENGTH / 2)) {
       return Optional.of("is too similar to the common password " + commonWords.getFirst());
     }
     return BreachedPasswords.contains(password)

@@ -32,7 +32,7 @@ public record RefreshToken(String text) {
   public static RefreshToken first(SecureRandom random, SecretKey key) {
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
-    return fromSecret(base64(secret), key);
+    return fromSecret(encodeBase64(secret), key);
   }
 
   /** Parses a token; returns empty if its format or tag is invalid. */
@@ -40,15 +40,15 @@ public record RefreshToken(String text) {
     if (!TOKEN_PATTERN.matcher(text).matches()) {
       return Optional.empty();
     }
-    RefreshToken expected = fromSecret(text.substring(0, text.indexOf('.')), key);
+    RefreshToken expectedToken = fromSecret(text.substring(0, text.indexOf('.')), key);
     boolean genuine =
-        MessageDigest.isEqual(expected.text.getBytes(US_ASCII), text.getBytes(US_ASCII));
-    return genuine ? Optional.of(expected) : Optional.empty();
+        MessageDigest.isEqual(expectedToken.text.getBytes(US_ASCII), text.getBytes(US_ASCII));
+    return genuine ? Optional.of(expectedToken) : Optional.empty();
   }
 
   /** Derives the successor. */
   public RefreshToken next(SecretKey key) {
-    return fromSecret(base64(mac("next " + text, key)), key);
+    return fromSecret(encodeBase64(computeMac("next " + text, key)), key);
   }
 
   /** Returns the hash that is stored. */
@@ -57,11 +57,11 @@ public record RefreshToken(String text) {
   }
 
   private static RefreshToken fromSecret(String secret, SecretKey key) {
-    byte[] tag = Arrays.copyOf(mac("tag " + secret, key), TAG_BYTES);
-    return new RefreshToken(secret + "." + base64(tag));
+    byte[] tag = Arrays.copyOf(computeMac("tag " + secret, key), TAG_BYTES);
+    return new RefreshToken(secret + "." + encodeBase64(tag));
   }
 
-  private static byte[] mac(String text, SecretKey key) {
+  private static byte[] computeMac(String text, SecretKey key) {
     try {
       Mac mac = Mac.getInstance(MAC_ALGORITHM);
       mac.init(key);
@@ -72,7 +72,7 @@ public record RefreshToken(String text) {
     }
   }
 
-  private static String base64(byte[] bytes) {
+  private static String encodeBase64(byte[] bytes) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 

@@ -31,21 +31,21 @@ public final class SigningKeyRotation {
 
   /** Empty only when there is no key. */
   public static Optional<TokenSigningKey> signer(List<TokenSigningKey> keys, Instant now) {
-    List<TokenSigningKey> sorted = sortBySigningStart(keys);
-    return sorted.reversed().stream()
+    List<TokenSigningKey> sortedKeys = sortBySigningStart(keys);
+    return sortedKeys.reversed().stream()
         .filter(key -> !key.signsFrom().isAfter(now))
         .findFirst()
-        .or(() -> sorted.stream().findFirst());
+        .or(() -> sortedKeys.stream().findFirst());
   }
 
   /** Returns all keys except replaced ones whose last token has expired. */
   public static List<TokenSigningKey> accepted(List<TokenSigningKey> keys, Instant now) {
-    List<TokenSigningKey> sorted = sortBySigningStart(keys);
-    return IntStream.range(0, sorted.size())
+    List<TokenSigningKey> sortedKeys = sortBySigningStart(keys);
+    return IntStream.range(0, sortedKeys.size())
         .filter(i ->
-            i + 1 == sorted.size()
-                || sorted.get(i + 1).signsFrom().plus(VERIFICATION_PERIOD).isAfter(now))
-        .mapToObj(sorted::get)
+            i + 1 == sortedKeys.size()
+                || sortedKeys.get(i + 1).signsFrom().plus(VERIFICATION_PERIOD).isAfter(now))
+        .mapToObj(sortedKeys::get)
         .toList();
   }
 

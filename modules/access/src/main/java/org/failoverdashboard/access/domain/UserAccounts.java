@@ -26,12 +26,12 @@ public record UserAccounts(Map<String, UserAccount> byName) {
 
   public static UserAccounts of(
       Collection<UserAccount> storedAccounts, @Nullable UserAccount configuredAdmin) {
-    Map<String, UserAccount> byName = new HashMap<>();
-    storedAccounts.forEach(account -> byName.put(account.name(), account));
+    Map<String, UserAccount> accountsByName = new HashMap<>();
+    storedAccounts.forEach(account -> accountsByName.put(account.name(), account));
     if (configuredAdmin != null) {
-      byName.put(configuredAdmin.name(), configuredAdmin);
+      accountsByName.put(configuredAdmin.name(), configuredAdmin);
     }
-    return new UserAccounts(byName);
+    return new UserAccounts(accountsByName);
   }
 
   /** These accounts and the configured one, which replaces what is stored under its name. */
@@ -67,10 +67,10 @@ public record UserAccounts(Map<String, UserAccount> byName) {
    * Returns whether this user is the last local administrator with a password that does not expire.
    */
   public boolean isLastPermanentAdmin(String name, Instant now) {
-    List<UserAccount> others =
+    List<UserAccount> otherAccounts =
         byName.values().stream().filter(account -> !account.name().equals(name)).toList();
     return adminAvailability(now) == AdminAvailability.LASTING
-        && of(others, null).adminAvailability(now) != AdminAvailability.LASTING;
+        && of(otherAccounts, null).adminAvailability(now) != AdminAvailability.LASTING;
   }
 
   /** How reliably a local administrator can sign in, from least to most reliable. */

@@ -75,8 +75,8 @@ public final class UserFormValidator {
     }
     List<RoleGrant> grants = new ArrayList<>();
     for (int i = 0; i < grantTexts.size(); i++) {
-      String text = grantTexts.get(i);
-      Optional<RoleGrant> grant = text == null ? Optional.empty() : RoleGrant.parse(text);
+      String grantText = grantTexts.get(i);
+      Optional<RoleGrant> grant = grantText == null ? Optional.empty() : RoleGrant.parse(grantText);
       grant.ifPresent(grants::add);
       if (grant.isEmpty()) {
         addViolation(

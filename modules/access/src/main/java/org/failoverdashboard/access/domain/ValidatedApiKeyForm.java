@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param life the key's lifetime; null if it never expires
  */
 public record ValidatedApiKeyForm(String name, List<RoleGrant> grants, @Nullable Duration life) {
-  private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
-  private static final int DEFAULT_DAYS = 90;
-  private static final int MAX_DAYS = 366;
+  private static final Pattern NAME_PATTERN = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+  private static final int DEFAULT_EXPIRY_DAYS = 90;
+  private static final int MAX_EXPIRY_DAYS = 366;
   private static final List<RoleGrant> GLOBAL_VIEWER_GRANTS =
       List.of(RoleGrant.everywhere(Role.VIEWER));
 
@@ -36,13 +36,13 @@ public record ValidatedApiKeyForm(String name, List<RoleGrant> grants, @Nullable
   public static ValidatedApiKeyForm of(ApiKeyForm form) {
     List<Violation> violations = new ArrayList<>();
     String name = form.name() == null ? "" : form.name();
-    if (!NAME.matcher(name).matches()) {
+    if (!NAME_PATTERN.matcher(name).matches()) {
       violations.add(new Violation("name", "must be 1 to 63 lower-case letters, digits or dashes"));
     }
-    int days = Objects.requireNonNullElse(form.expiresInDays(), DEFAULT_DAYS);
-    if (days < 1 || days > MAX_DAYS) {
+    int days = Objects.requireNonNullElse(form.expiresInDays(), DEFAULT_EXPIRY_DAYS);
+    if (days < 1 || days > MAX_EXPIRY_DAYS) {
       violations.add(
-          new Violation("expires_in_days", "must be 1 to " + MAX_DAYS + ", was " + days));
+          new Violation("expires_in_days", "must be 1 to " + MAX_EXPIRY_DAYS + ", was " + days));
     }
     List<RoleGrant> grants = List.of();
     try {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class AccountCache implements IdentityResolver {
   private static final System.Logger LOG = System.getLogger(AccountCache.class.getName());
 
-  private final Supplier<UserAccounts> source;
+  private final Supplier<UserAccounts> accountSource;
   private final PasswordMatcher passwords;
   private final ApiKeyCache keys;
   private final Supplier<List<ApiKeyAccount>> keySource;
@@ -30,14 +30,14 @@ final class AccountCache implements IdentityResolver {
   private volatile UserAccounts accounts;
 
   /**
-   * @param source reads the users; throws if the control database is unavailable
+   * @param accountSource reads the users; throws if the control database is unavailable
    * @param keySource reads the API keys; throws likewise
    * @param signInListener records a sign-in; may throw
    * @param sessionEnded tests whether a session was revoked
    * @param configuredAdmin the configured administrator, or null
    */
   AccountCache(
-      Supplier<UserAccounts> source,
+      Supplier<UserAccounts> accountSource,
       PasswordMatcher passwords,
       Supplier<List<ApiKeyAccount>> keySource,
       ApiKeyCache keys,
@@ -45,7 +45,7 @@ final class AccountCache implements IdentityResolver {
       Predicate<UUID> sessionEnded,
       @Nullable UserAccount configuredAdmin,
       Time time) {
-    this.source = source;
+    this.accountSource = accountSource;
     this.passwords = passwords;
     this.keySource = keySource;
     this.keys = keys;
@@ -62,7 +62,7 @@ final class AccountCache implements IdentityResolver {
    */
   synchronized void refresh() {
     try {
-      accounts = source.get();
+      accounts = accountSource.get();
       keys.replaceAll(keySource.get());
     } catch (RuntimeException e) {
       LOG.log(System.Logger.Level.DEBUG, "Cannot read users from the control database", e);
@@ -80,8 +80,8 @@ final class AccountCache implements IdentityResolver {
   @Override
   public Optional<Identity> byPassword(String name, String password) {
     Optional<UserAccount> account = findLocalAccount(name);
-    boolean right = passwords.verify(account, password);
-    return account.filter(user -> right && !user.disabled()).map(UserAccount::identity);
+    boolean passwordMatches = passwords.verify(account, password);
+    return account.filter(user -> passwordMatches && !user.disabled()).map(UserAccount::identity);
   }
 
   @Override
@@ -122,8 +122,8 @@ final class AccountCache implements IdentityResolver {
   }
 
   private boolean isExpiredOrRevoked(Identity identity) {
-    UUID session = identity.session();
-    return identity.expiredAt(time.now()) || (session != null && sessionEnded.test(session));
+    UUID sessionId = identity.session();
+    return identity.expiredAt(time.now()) || (sessionId != null && sessionEnded.test(sessionId));
   }
 
   @Override

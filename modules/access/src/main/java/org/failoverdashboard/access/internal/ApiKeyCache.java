@@ -20,7 +20,7 @@ import org.failoverdashboard.common.time.Time;
 @SingletonBean
 final class ApiKeyCache {
   private final Time time;
-  private final Map<UUID, Instant> lastUsedAt = new ConcurrentHashMap<>();
+  private final Map<UUID, Instant> lastUseByKey = new ConcurrentHashMap<>();
   private volatile Map<String, ApiKeyAccount> byPrefix = Map.of();
 
   @Inject
@@ -55,7 +55,7 @@ final class ApiKeyCache {
       return Optional.empty();
     }
     Optional<Identity> identity = account.authenticate(presentedSecret, now);
-    identity.ifPresent(_ -> lastUsedAt.put(account.key().id(), now));
+    identity.ifPresent(_ -> lastUseByKey.put(account.key().id(), now));
     return identity;
   }
 
@@ -72,10 +72,10 @@ final class ApiKeyCache {
   /** Returns and clears the usage times collected since the last call. */
   Map<UUID, Instant> drainUsageTimes() {
     Map<UUID, Instant> usageTimes = new HashMap<>();
-    for (UUID id : List.copyOf(lastUsedAt.keySet())) {
-      Instant usedAt = lastUsedAt.remove(id);
+    for (UUID keyId : List.copyOf(lastUseByKey.keySet())) {
+      Instant usedAt = lastUseByKey.remove(keyId);
       if (usedAt != null) {
-        usageTimes.put(id, usedAt);
+        usageTimes.put(keyId, usedAt);
       }
     }
     return usageTimes;

@@ -55,18 +55,18 @@ public class ApiKeyStore {
 
   /** Replaces the secret. The old one stays valid until {@code oldSecretExpiry}. */
   ApiKey rotate(UUID id, ApiKeySecret secret, Instant oldSecretExpiry, Actor actor) {
-    ApiKeyEntity key = lock(id);
+    ApiKeyEntity key = lockKey(id);
     key.rotate(secret, oldSecretExpiry);
     return recordEvent("access.key.rotated", "rotated", key, actor);
   }
 
   void revoke(UUID id, Actor actor) {
-    ApiKeyEntity key = lock(id);
+    ApiKeyEntity key = lockKey(id);
     entityManager.remove(key);
     recordEvent("access.key.revoked", "revoked", key, actor);
   }
 
-  private ApiKeyEntity lock(UUID id) {
+  private ApiKeyEntity lockKey(UUID id) {
     return Optional.ofNullable(
             entityManager.find(ApiKeyEntity.class, id, LockModeType.PESSIMISTIC_WRITE))
         .orElseThrow(() -> new NotInInventoryException("There is no key " + id));

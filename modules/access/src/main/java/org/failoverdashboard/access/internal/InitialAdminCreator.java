@@ -40,7 +40,7 @@ final class InitialAdminCreator {
     byte[] bytes = new byte[PASSWORD_BYTES];
     new SecureRandom().nextBytes(bytes);
     String password = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
-    boolean created =
+    boolean adminCreated =
         store.createFirstUser(
             new PersonEntity(
                 idGenerator.next(),
@@ -48,7 +48,7 @@ final class InitialAdminCreator {
                 hasher.hash(password),
                 List.of(RoleGrant.everywhere(Role.ADMIN)),
                 time.now()));
-    if (created) {
+    if (adminCreated) {
       LOG.log(
           Level.WARNING,
           "The first administrator: sign in as {0} with {1} and choose a new password."

@@ -19,7 +19,7 @@ final class PasswordHasher {
   private static final String ALGORITHM = "PBKDF2WithHmacSHA512";
   private static final int SALT_BYTES = 16;
   private static final int HASH_BYTES = 32;
-  private static final int PART_COUNT = 4;
+  private static final int HASH_PART_COUNT = 4;
 
   private final SecureRandom random = new SecureRandom();
   private final int iterations;
@@ -58,26 +58,26 @@ final class PasswordHasher {
   }
 
   private static String formatHash(int iterations, byte[] salt, byte[] hash) {
-    Base64.Encoder text = Base64.getEncoder();
+    Base64.Encoder encoder = Base64.getEncoder();
     return String.join(
         ":",
         ALGORITHM,
         Integer.toString(iterations),
-        text.encodeToString(salt),
-        text.encodeToString(hash));
+        encoder.encodeToString(salt),
+        encoder.encodeToString(hash));
   }
 
   /** Takes as long whether or not it is right. */
   boolean matches(String password, String storedHash) {
-    String[] parts = storedHash.split(":", -1);
-    if (parts.length != PART_COUNT || !parts[0].equals(ALGORITHM)) {
+    String[] hashParts = storedHash.split(":", -1);
+    if (hashParts.length != HASH_PART_COUNT || !hashParts[0].equals(ALGORITHM)) {
       return false;
     }
-    byte[] salt = Base64.getDecoder().decode(parts[2]);
-    byte[] hash = Base64.getDecoder().decode(parts[3]);
+    byte[] salt = Base64.getDecoder().decode(hashParts[2]);
+    byte[] hash = Base64.getDecoder().decode(hashParts[3]);
     // The JDK rejects an empty password, and no user has one.
-    String candidate = password.isEmpty() ? " " : password;
-    byte[] derived = derive(candidate, salt, Integer.parseInt(parts[1]), hash.length);
+    String nonEmptyPassword = password.isEmpty() ? " " : password;
+    byte[] derived = derive(nonEmptyPassword, salt, Integer.parseInt(hashParts[1]), hash.length);
     return MessageDigest.isEqual(hash, derived) & !password.isEmpty();
   }
 

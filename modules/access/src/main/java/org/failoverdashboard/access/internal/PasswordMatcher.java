@@ -24,21 +24,21 @@ final class PasswordMatcher {
   private static final int MAX_CACHE_SIZE = 1_000;
   private static final String MAC_ALGORITHM = "HmacSHA256";
 
-  private final BiPredicate<String, String> matches;
+  private final BiPredicate<String, String> hashVerifier;
   private final String dummyHash;
   private final SecretKeySpec key;
 
   /** The hash that was matched, by the digest of name and password. */
-  private final Cache<String, String> right =
+  private final Cache<String, String> verifiedCache =
       Caffeine.newBuilder().maximumSize(MAX_CACHE_SIZE).expireAfterWrite(CACHE_TTL).build();
 
   /**
    * @param dummyHash a dummy hash of the usual cost
-   * @param matches tests a password against a hash
+   * @param hashVerifier tests a password against a hash
    * @param random 32 secret bytes
    */
-  PasswordMatcher(String dummyHash, BiPredicate<String, String> matches, byte[] random) {
-    this.matches = matches;
+  PasswordMatcher(String dummyHash, BiPredicate<String, String> hashVerifier, byte[] random) {
+    this.hashVerifier = hashVerifier;
     this.key = new SecretKeySpec(random, MAC_ALGORITHM);
     this.dummyHash = dummyHash;
   }
@@ -46,17 +46,17 @@ final class PasswordMatcher {
   boolean verify(Optional<UserAccount> account, String password) {
     String hash = account.map(UserAccount::hash).orElse(dummyHash);
     String digest = digest(account.map(UserAccount::name).orElse(""), password);
-    if (hash.equals(right.getIfPresent(digest))) {
+    if (hash.equals(verifiedCache.getIfPresent(digest))) {
       return account.isPresent();
     }
-    if (!matches.test(password, hash) || account.isEmpty()) {
+    if (!hashVerifier.test(password, hash) || account.isEmpty()) {
       if (account.filter(UserAccount::configured).isPresent()) {
         // The configured hash is cheap to check, so spend the usual time here.
-        var _ = matches.test(password, dummyHash);
+        var _ = hashVerifier.test(password, dummyHash);
       }
       return false;
     }
-    right.put(digest, hash);
+    verifiedCache.put(digest, hash);
     return true;
   }
 

@@ -79,9 +79,9 @@ public class PersonEntity {
 
   /** Replaces the grants and returns whether they changed. */
   boolean updateGrants(List<RoleGrant> newGrants) {
-    String before = grants;
+    String previousGrants = grants;
     assignGrants(newGrants);
-    return !grants.equals(before);
+    return !grants.equals(previousGrants);
   }
 
   boolean isDisabled() {

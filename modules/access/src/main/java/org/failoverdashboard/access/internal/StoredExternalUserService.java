@@ -34,7 +34,7 @@ public class StoredExternalUserService implements ExternalUserService {
     return switch (registration.outcome()) {
       case NAME_TAKEN -> new RegistrationResult.NameTaken(registration.name());
       case DISABLED -> new RegistrationResult.Disabled(registration.name());
-      case CREATED, PERMISSIONS_CHANGED, UNCHANGED -> admit(registration.name());
+      case CREATED, PERMISSIONS_CHANGED, UNCHANGED -> admitUser(registration.name());
     };
   }
 
@@ -47,7 +47,7 @@ public class StoredExternalUserService implements ExternalUserService {
     }
   }
 
-  private RegistrationResult admit(String name) {
+  private RegistrationResult admitUser(String name) {
     accountCache.refresh();
     return accountCache
         .accounts()

@@ -51,12 +51,12 @@ public class StoredUserService implements UserService {
     UserFormValidator.validateNew(form);
     String name = String.valueOf(form.name());
     rejectIfConfiguredAdmin(name, "is taken by the administrator defined in the configuration");
-    String hash = hasher.hash(String.valueOf(form.password()));
+    String passwordHash = hasher.hash(String.valueOf(form.password()));
     Instant now = time.now();
     PersonEntity person =
         new PersonEntity(
-            idGenerator.next(), name, hash, UserFormValidator.grants(form.grants()), now);
-    person.assignTemporaryPassword(hash, passwordPolicy.ends(now));
+            idGenerator.next(), name, passwordHash, UserFormValidator.grants(form.grants()), now);
+    person.assignTemporaryPassword(passwordHash, passwordPolicy.ends(now));
     writeAndRefresh(() ->
         store.create(
             person,
@@ -74,7 +74,7 @@ public class StoredUserService implements UserService {
     // An external administrator may reset the last local one's password. It must not expire.
     Instant expiresAt =
         accountCache.accounts().isLastPermanentAdmin(name, now) ? null : passwordPolicy.ends(now);
-    write(
+    updateUser(
         name,
         person -> {
           if (form.grants() != null) {
@@ -97,7 +97,7 @@ public class StoredUserService implements UserService {
   @Override
   public void delete(String name, Actor actor) {
     rejectIfConfiguredAdmin(name, "is defined in the configuration and cannot be deleted");
-    write(name, _ -> false, "access.person.deleted", actor, name + " was deleted");
+    updateUser(name, _ -> false, "access.person.deleted", actor, name + " was deleted");
   }
 
   @Override
@@ -106,7 +106,7 @@ public class StoredUserService implements UserService {
         name,
         "is defined in the configuration. To end all its sessions, change"
             + " FAILOVER_ADMIN_PASSWORD");
-    write(
+    updateUser(
         name,
         person -> {
           person.revokeAllTokens();
@@ -133,11 +133,11 @@ public class StoredUserService implements UserService {
     if (accountCache.byPassword(name, oldPassword).isEmpty()) {
       throw new InvalidInputException("old_password", "is not your password");
     }
-    String hash = hasher.hash(newPassword);
-    write(
+    String passwordHash = hasher.hash(newPassword);
+    updateUser(
         name,
         person -> {
-          person.assignPermanentPassword(hash);
+          person.assignPermanentPassword(passwordHash);
           person.revokeAllTokens();
           return true;
         },
@@ -146,7 +146,7 @@ public class StoredUserService implements UserService {
         name + " changed their password");
   }
 
-  private void write(
+  private void updateUser(
       String name, Predicate<PersonEntity> change, String type, Actor actor, String reason) {
     writeAndRefresh(() ->
         store.update(

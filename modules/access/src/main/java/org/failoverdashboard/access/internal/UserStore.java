@@ -37,7 +37,7 @@ public class UserStore {
 
   /** Stores the first user; returns false if any user exists. */
   boolean createFirstUser(PersonEntity person) {
-    lock();
+    acquireAdvisoryLock();
     if (!findAllRows().isEmpty()) {
       return false;
     }
@@ -49,7 +49,7 @@ public class UserStore {
    * @throws InvalidInputException when the name is taken
    */
   void create(PersonEntity person, Runnable eventRecorder) {
-    lock();
+    acquireAdvisoryLock();
     if (find(person.name()).isPresent()) {
       throw new InvalidInputException("name", "is taken");
     }
@@ -70,7 +70,7 @@ public class UserStore {
       @Nullable UserAccount configuredAdmin,
       Instant now,
       Runnable eventRecorder) {
-    lock();
+    acquireAdvisoryLock();
     PersonEntity person =
         find(name)
             .orElseThrow(() -> new NotInInventoryException("There is no user called " + name));
@@ -102,27 +102,27 @@ public class UserStore {
 
   ExternalRegistration register(
       ExternalUser user, UUID id, Instant now, Consumer<ExternalRegistration> eventRecorder) {
-    lock();
+    acquireAdvisoryLock();
     ExternalRegistration externalRegistration = register(user, id, now);
     eventRecorder.accept(externalRegistration);
     return externalRegistration;
   }
 
   private ExternalRegistration register(ExternalUser user, UUID id, Instant now) {
-    List<PersonEntity> existingUsers = findExternal(user.issuer(), user.subject());
+    List<PersonEntity> existingUsers = findExternalUsers(user.issuer(), user.subject());
     if (existingUsers.isEmpty() && user.formerSubject() != null) {
-      existingUsers = findExternal(user.issuer(), user.formerSubject());
+      existingUsers = findExternalUsers(user.issuer(), user.formerSubject());
     }
     if (!existingUsers.isEmpty()) {
       existingUsers.forEach(entity -> entity.updateSubject(user.subject()));
       PersonEntity person = existingUsers.getFirst();
-      boolean changed = person.updateGrants(user.grants());
+      boolean grantsChanged = person.updateGrants(user.grants());
       if (person.isDisabled()) {
         return new ExternalRegistration(Outcome.DISABLED, person.name());
       }
       person.recordSignIn(now);
       return new ExternalRegistration(
-          changed ? Outcome.PERMISSIONS_CHANGED : Outcome.UNCHANGED, person.name());
+          grantsChanged ? Outcome.PERMISSIONS_CHANGED : Outcome.UNCHANGED, person.name());
     }
     if (find(user.name()).isPresent()) {
       return new ExternalRegistration(Outcome.NAME_TAKEN, user.name());
@@ -140,9 +140,9 @@ public class UserStore {
    * @param eventRecorder called with each local name of the user
    */
   boolean revokeAllPermissions(String issuer, String subject, Consumer<String> eventRecorder) {
-    lock();
+    acquireAdvisoryLock();
     List<PersonEntity> revokedUsers =
-        findExternal(issuer, subject).stream()
+        findExternalUsers(issuer, subject).stream()
             .filter(person -> person.updateGrants(List.of()))
             .toList();
     revokedUsers.forEach(person -> {
@@ -157,7 +157,7 @@ public class UserStore {
    * addresses can change. Earlier releases created one row per address: a disabled row comes first,
    * then the most recently used.
    */
-  private List<PersonEntity> findExternal(String issuer, String subject) {
+  private List<PersonEntity> findExternalUsers(String issuer, String subject) {
     return entityManager
         .createQuery(
             "select p from PersonEntity p where p.subject = :subject and (p.issuer = :issuer"
@@ -188,7 +188,7 @@ public class UserStore {
         .getResultList();
   }
 
-  private void lock() {
+  private void acquireAdvisoryLock() {
     entityManager
         .createNativeQuery("select cast(pg_advisory_xact_lock(:lock) as text)")
         .setParameter("lock", ADVISORY_LOCK_ID)

@@ -34,7 +34,7 @@ class VisibleClustersTest {
   }
 
   @Test
-  void considersOnlyRequestedRoles() {
+  void visibilityConsidersOnlyRequestedRoles() {
     Set<Role> auditRoles = EnumSet.of(Role.ADMIN, Role.AUDITOR);
 
     assertThat(visibleClusters(auditRoles, "viewer", "auditor:orders").clusters())

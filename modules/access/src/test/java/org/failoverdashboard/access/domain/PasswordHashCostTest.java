@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class PasswordHashCostTest {
   @Test
-  void fewerIterationsThanRecommendedAreCheap() {
+  void hashWithFewerIterationsThanRecommendedIsCheap() {
     assertThat(new PasswordHashCost(209_999).isCheap()).isTrue();
     assertThat(new PasswordHashCost(210_000).isCheap()).isFalse();
     assertThat(new PasswordHashCost(600_000).isCheap()).isFalse();

@@ -23,7 +23,7 @@ class UserAccountsTest {
   }
 
   @Test
-  void ignoresDisabledExternalAndNonAdminUsers() {
+  void adminAvailabilityIgnoresDisabledExternalAndNonAdminUsers() {
     UserAccount first = admin("first", null);
 
     assertThat(adminAvailability()).isEqualTo(AdminAvailability.NONE);
@@ -49,7 +49,7 @@ class UserAccountsTest {
 
   /** Such as where the administrator of the configuration was taken out of it. */
   @Test
-  void allowsOtherChangesWhenNoPermanentAdminExists() {
+  void allowsChangesThatKeepAvailabilityWithoutPermanentAdmin() {
     UserAccount temporaryAdmin = admin("given", SOON);
     UserAccount other = admin("other", SOON);
 
@@ -60,7 +60,7 @@ class UserAccountsTest {
   }
 
   @Test
-  void adminWithExpiredPasswordDoesNotCount() {
+  void adminWithExpiredPasswordIsNotAvailable() {
     UserAccount expired = admin("late", NOW);
     UserAccount temporaryAdmin = admin("given", SOON);
 

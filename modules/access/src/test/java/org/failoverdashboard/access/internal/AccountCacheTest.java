@@ -41,7 +41,7 @@ class AccountCacheTest {
   }
 
   @Test
-  void unknownUserCostsAsMuchAsWrongPassword() {
+  void unknownUserNeedsAsManyHashComparisonsAsWrongPassword() {
     storedAccounts.add(account("jane", "one", false, 0));
     AccountCache accountCache = createCache(null);
     accountCache.byPassword("jane", "wrong");
@@ -52,7 +52,7 @@ class AccountCacheTest {
   }
 
   @Test
-  void wrongConfiguredPasswordCostsAsMuchAsAnyOther() {
+  void wrongConfiguredPasswordNeedsAsManyHashComparisonsAsOthers() {
     PasswordHasher hasher = new PasswordHasher(new PasswordHashCost(1_000));
     UserAccount admin = ConfiguredAdmin.createAccount("one password", new byte[32], hasher);
 
@@ -108,7 +108,7 @@ class AccountCacheTest {
   }
 
   @Test
-  void rejectsIdentityOnlyInEndedSession() {
+  void endingSessionInvalidatesOnlyThatSessionsIdentity() {
     storedAccounts.add(account("jane", "one", false, 3));
     AccountCache accountCache = createCache(null);
     Identity jane = accountCache.current("jane", 3).orElseThrow();

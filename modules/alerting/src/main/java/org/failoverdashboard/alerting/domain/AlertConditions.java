@@ -16,7 +16,7 @@ final class AlertConditions {
   static final Duration ONE_MINUTE = Duration.ofMinutes(1);
   static final Duration FIVE_MINUTES = Duration.ofMinutes(5);
 
-  private static final int MAX_NAMES = 12;
+  private static final int MAX_LISTED_NAMES = 12;
 
   private AlertConditions() {}
 
@@ -42,9 +42,9 @@ final class AlertConditions {
 
   /** Joins names, truncated to fit a phone notification. */
   static String abbreviate(List<String> names) {
-    String first = names.stream().limit(MAX_NAMES).collect(Collectors.joining(", "));
-    return names.size() > MAX_NAMES
-        ? first + " and " + (names.size() - MAX_NAMES) + " more"
-        : first;
+    String listedNames = names.stream().limit(MAX_LISTED_NAMES).collect(Collectors.joining(", "));
+    return names.size() > MAX_LISTED_NAMES
+        ? listedNames + " and " + (names.size() - MAX_LISTED_NAMES) + " more"
+        : listedNames;
   }
 }

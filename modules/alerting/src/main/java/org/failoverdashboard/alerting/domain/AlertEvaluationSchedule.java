@@ -20,8 +20,8 @@ public final class AlertEvaluationSchedule {
 
   private static final Duration URGENT_WINDOW = Duration.ofSeconds(10);
 
-  private @Nullable Long startedAt;
-  private long endedAt;
+  private @Nullable Long startedNanos;
+  private long endedNanos;
 
   /**
    * Whether alerts should be evaluated at the faster rate.
@@ -39,13 +39,13 @@ public final class AlertEvaluationSchedule {
    * @param nowNanos monotonic time
    */
   public boolean isDue(boolean urgent, long nowNanos) {
-    return startedAt == null
-        || nowNanos - startedAt >= DEFAULT_INTERVAL_NANOS
-        || (urgent && nowNanos - endedAt >= PAUSE_FACTOR * (endedAt - startedAt));
+    return startedNanos == null
+        || nowNanos - startedNanos >= DEFAULT_INTERVAL_NANOS
+        || (urgent && nowNanos - endedNanos >= PAUSE_FACTOR * (endedNanos - startedNanos));
   }
 
   public void recordEvaluation(long startNanos, long endNanos) {
-    startedAt = startNanos;
-    endedAt = endNanos;
+    startedNanos = startNanos;
+    endedNanos = endNanos;
   }
 }

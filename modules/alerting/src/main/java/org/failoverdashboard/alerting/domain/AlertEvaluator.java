@@ -40,8 +40,8 @@ public final class AlertEvaluator {
   }
 
   private final List<AlertRule> rules;
-  private Map<String, Long> pendingSince = Map.of();
-  private @Nullable Long startedAt;
+  private Map<String, Long> pendingSinceByKey = Map.of();
+  private @Nullable Long startedNanos;
 
   public AlertEvaluator(List<AlertRule> rules) {
     this.rules = rules;
@@ -52,28 +52,28 @@ public final class AlertEvaluator {
    * @param nowNanos monotonic time
    */
   public List<AlertChange> evaluate(AlertFacts facts, List<Alert> openAlerts, long nowNanos) {
-    if (startedAt == null) {
-      startedAt = nowNanos;
+    if (startedNanos == null) {
+      startedNanos = nowNanos;
     }
-    boolean warmedUp = nowNanos - startedAt >= WARM_UP_PERIOD.toNanos();
-    Map<String, Found> found = new LinkedHashMap<>();
-    for (AlertRule kind : rules) {
-      kind.hits()
+    boolean warmedUp = nowNanos - startedNanos >= WARM_UP_PERIOD.toNanos();
+    Map<String, Found> matchesByKey = new LinkedHashMap<>();
+    for (AlertRule rule : rules) {
+      rule.hits()
           .apply(facts)
-          .map(alertMatch -> new Found(kind, alertMatch))
-          .forEach(it -> found.putIfAbsent(it.key(), it));
+          .map(alertMatch -> new Found(rule, alertMatch))
+          .forEach(it -> matchesByKey.putIfAbsent(it.key(), it));
     }
-    Set<String> matchingKeys = Set.copyOf(found.keySet());
+    Set<String> matchingKeys = Set.copyOf(matchesByKey.keySet());
     Map<String, Incident> assignedIncidents = facts.assignedIncidents();
-    Map<String, Long> pending = new HashMap<>();
+    Map<String, Long> nextPendingSince = new HashMap<>();
     List<AlertChange> changes = new ArrayList<>();
     for (Alert alert : openAlerts) {
       acknowledgment(alert, assignedIncidents.get(alert.cluster())).ifPresent(changes::add);
-      Found ongoingMatch = found.remove(alert.key());
+      Found ongoingMatch = matchesByKey.remove(alert.key());
       if (ongoingMatch == null) {
         if (warmedUp
             && AlertRules.hasEnoughData(alert, facts)
-            && hasLasted(alert.key(), resolveDelay(alert), pending, nowNanos)) {
+            && hasLasted(alert.key(), resolveDelay(alert), nextPendingSince, nowNanos)) {
           changes.add(new AlertChange.Resolved(alert));
         } else {
           AlertConflicts.supersededSummary(
@@ -84,8 +84,8 @@ public final class AlertEvaluator {
         changes.add(new AlertChange.SummaryChanged(alert, ongoingMatch.hit().summary()));
       }
     }
-    for (Found newMatch : found.values()) {
-      if (hasLasted(newMatch.key(), newMatch.kind().steady(), pending, nowNanos)
+    for (Found newMatch : matchesByKey.values()) {
+      if (hasLasted(newMatch.key(), newMatch.kind().steady(), nextPendingSince, nowNanos)
           || (isRepeatedMatch(newMatch)
               && newMatch.hit().hasLasted(newMatch.kind().steady(), facts.at()))) {
         changes.add(
@@ -96,21 +96,21 @@ public final class AlertEvaluator {
                     newMatch.kind().id(), assignedIncidents.get(newMatch.hit().cluster()))));
       }
     }
-    pendingSince = pending;
+    pendingSinceByKey = nextPendingSince;
     return changes;
   }
 
   /** The later of the incident assignment and the alert acknowledgment wins. */
   private static Optional<AlertChange> acknowledgment(Alert alert, @Nullable Incident incident) {
     Assignee assignee = findAssignee(alert.kind(), incident);
-    Alert.Acknowledged before = alert.acknowledged();
+    Alert.Acknowledged previousAcknowledgment = alert.acknowledged();
     return incident != null
             && assignee != null
             && AlertRules.belongsTo(incident, alert)
             && !needsOwnAcknowledgment(alert.severity(), alert.openedAt(), assignee)
-            && (before == null
-                || (before.at().isBefore(assignee.since())
-                    && !before.by().equals(assignee.by().name())))
+            && (previousAcknowledgment == null
+                || (previousAcknowledgment.at().isBefore(assignee.since())
+                    && !previousAcknowledgment.by().equals(assignee.by().name())))
         ? Optional.of(new AlertChange.IncidentAssigned(alert, assignee))
         : Optional.empty();
   }
@@ -130,9 +130,9 @@ public final class AlertEvaluator {
   }
 
   private boolean hasLasted(
-      String key, Duration minDuration, Map<String, Long> pending, long nowNanos) {
-    long startNanos = pendingSince.getOrDefault(key, nowNanos);
-    pending.put(key, startNanos);
+      String key, Duration minDuration, Map<String, Long> nextPendingSince, long nowNanos) {
+    long startNanos = pendingSinceByKey.getOrDefault(key, nowNanos);
+    nextPendingSince.put(key, startNanos);
     return nowNanos - startNanos >= minDuration.toNanos();
   }
 
@@ -141,7 +141,7 @@ public final class AlertEvaluator {
    * enough, because an incident that is still loading may already have ended.
    */
   private boolean isRepeatedMatch(Found newMatch) {
-    return pendingSince.containsKey(newMatch.key());
+    return pendingSinceByKey.containsKey(newMatch.key());
   }
 
   /** Returns the resolve delay, also for alert kinds that this version does not know. */
@@ -153,7 +153,7 @@ public final class AlertEvaluator {
   }
 
   private Optional<AlertRule> findRule(String id) {
-    return rules.stream().filter(kind -> kind.id().equals(id)).findFirst();
+    return rules.stream().filter(rule -> rule.id().equals(id)).findFirst();
   }
 
   /** A change to an alert that results from an evaluation. */

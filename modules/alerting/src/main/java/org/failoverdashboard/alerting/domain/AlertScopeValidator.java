@@ -18,7 +18,7 @@ public final class AlertScopeValidator {
   private static final int MAX_MINUTES = 7 * 24 * 60;
 
   private static final String UNKNOWN_CHANNEL_MESSAGE = "is not a channel; create it first";
-  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_:.-]{1,100}");
+  private static final Pattern NAME_PATTERN = Pattern.compile("[A-Za-z0-9_:.-]{1,100}");
 
   /** Such as {@code observer two}. */
   private static final Pattern SUBJECT_PATTERN = Pattern.compile("[^\\p{Cntrl}]{1,200}");
@@ -100,7 +100,7 @@ public final class AlertScopeValidator {
       return List.of();
     }
     Set<String> kinds = AlertRules.RULES.stream().map(AlertRule::id).collect(Collectors.toSet());
-    Set<String> severities =
+    Set<String> validSeverities =
         Stream.of(Severity.values()).map(Severity::name).collect(Collectors.toSet());
     return Stream.of(
             validateNames(path + "clusters", scope.clusters()),
@@ -114,7 +114,7 @@ public final class AlertScopeValidator {
             validateAllowedValues(
                 path + "severities",
                 scope.severities(),
-                severities,
+                validSeverities,
                 "is not a severity; use CRITICAL or WARNING"),
             scope.subjects().stream()
                     .allMatch(subject -> SUBJECT_PATTERN.matcher(subject).matches())
@@ -128,7 +128,7 @@ public final class AlertScopeValidator {
 
   /** Checks only the syntax, because the named object may be created later. */
   private static Stream<Violation> validateNames(String field, List<String> values) {
-    return values.stream().anyMatch(name -> !NAME.matcher(name).matches())
+    return values.stream().anyMatch(name -> !NAME_PATTERN.matcher(name).matches())
         ? Stream.of(
             new Violation(field, "must be names that contain only letters, digits and - _ : ."))
         : Stream.empty();

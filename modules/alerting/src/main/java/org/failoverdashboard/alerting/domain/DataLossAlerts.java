@@ -21,11 +21,11 @@ final class DataLossAlerts {
               "a user has reviewed the loss",
               "Open the incident and check its lost transactions. Restore the data that you"
                   + " need, then select Mark as reviewed.",
-              matchClusters(DataLossAlerts::match)));
+              matchClusters(DataLossAlerts::matchDataLoss)));
 
   private DataLossAlerts() {}
 
-  private static Optional<AlertMatch> match(ClusterAlertFacts cluster) {
+  private static Optional<AlertMatch> matchDataLoss(ClusterAlertFacts cluster) {
     List<Incident> losses = cluster.unreviewedLosses();
     if (losses.isEmpty()) {
       return Optional.empty();

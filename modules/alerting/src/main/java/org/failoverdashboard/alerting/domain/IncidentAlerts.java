@@ -40,14 +40,14 @@ public final class IncidentAlerts {
       DateTimeFormatter.ofPattern("HH:mm:ss 'UTC'", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
   /** Most failovers finish within this time and then raise only a warning. */
-  private static final Duration FAILOVER_GRACE = Duration.ofMillis(500);
+  private static final Duration FAILOVER_GRACE_PERIOD = Duration.ofMillis(500);
 
   static final List<AlertRule> RULES =
       List.of(
           new AlertRule(
               "primary-lost",
               CRITICAL,
-              FAILOVER_GRACE,
+              FAILOVER_GRACE_PERIOD,
               "a primary failure is confirmed and no node accepts writes",
               "the cluster accepts writes again",
               "Follow the failover on the cluster page. If it is blocked, the"
@@ -213,9 +213,9 @@ public final class IncidentAlerts {
 
   /** A planned restart within the default grace period must not page an operator. */
   private static boolean waitsBriefly(Incident incident) {
-    Instant actsAt = incident.actsAt();
-    return actsAt != null
-        && !actsAt.isAfter(
+    Instant failoverAt = incident.actsAt();
+    return failoverAt != null
+        && !failoverAt.isAfter(
             incident.phases().getLast().at().plus(Policy.DEFAULT.shutdownGrace()).plusMillis(500));
   }
 

@@ -55,18 +55,18 @@ public record Notification(UUID id, Occasion occasion, List<Alert> alerts) {
 
   /** Returns a one-line summary of the most urgent alert. */
   public String headline() {
-    String prefix =
+    String titlePrefix =
         switch (occasion) {
           case BEGUN -> severity() == Severity.CRITICAL ? "Critical: " : "Warning: ";
           case STILL_OPEN -> "Still open: ";
           case IN_HAND -> "Acknowledged: ";
           case OVER -> "Resolved: ";
         };
-    Alert first = alerts.getFirst();
-    int additionalCount = isRegionAlert(first) ? 0 : alerts.size() - 1;
-    return prefix
-        + formatSummary(first)
-        + (additionalCount > 0 ? " (and " + additionalCount + " more)" : "");
+    Alert firstAlert = alerts.getFirst();
+    int otherAlertCount = isRegionAlert(firstAlert) ? 0 : alerts.size() - 1;
+    return titlePrefix
+        + formatSummary(firstAlert)
+        + (otherAlertCount > 0 ? " (and " + otherAlertCount + " more)" : "");
   }
 
   /** Returns one line per alert. */

@@ -21,7 +21,7 @@ import org.failoverdashboard.alerting.api.Severity;
  * @param root the public URL of the dashboard; empty if not configured
  */
 public record NotificationFormatter(String root) {
-  private static final String NAME = "Failover Dashboard";
+  private static final String PRODUCT_NAME = "Failover Dashboard";
 
   /** The maximum number of alerts listed in a message. */
   private static final int MAX_LINES = 20;
@@ -107,18 +107,18 @@ public record NotificationFormatter(String root) {
     payload.put("labels", labels(alert));
     payload.put("annotations", annotations(alert));
     payload.put("startsAt", alert.openedAt().toString());
-    Instant end = alert.resolvedAt();
-    payload.put("endsAt", end == null ? openUntil : end.toString());
+    Instant resolvedAt = alert.resolvedAt();
+    payload.put("endsAt", resolvedAt == null ? openUntil : resolvedAt.toString());
     payload.put("generatorURL", generatorUrl(alert));
     return payload;
   }
 
   private Map<String, Object> toWebhookAlert(Alert alert) {
-    Map<String, Object> entry = new LinkedHashMap<>();
-    entry.put("status", status(!alert.isOpen()));
-    entry.putAll(toAlertmanagerAlert(alert, ZERO_TIMESTAMP));
-    entry.put("fingerprint", alert.id().toString());
-    return entry;
+    Map<String, Object> webhookAlert = new LinkedHashMap<>();
+    webhookAlert.put("status", formatStatus(!alert.isOpen()));
+    webhookAlert.putAll(toAlertmanagerAlert(alert, ZERO_TIMESTAMP));
+    webhookAlert.put("fingerprint", alert.id().toString());
+    return webhookAlert;
   }
 
   private Map<String, Object> buildWebhookBody(Notification notification, String channel) {
@@ -128,7 +128,7 @@ public record NotificationFormatter(String root) {
     body.put("version", "4");
     body.put("groupKey", notification.id().toString());
     body.put("truncatedAlerts", 0);
-    body.put("status", status(notification.isOver()));
+    body.put("status", formatStatus(notification.isOver()));
     body.put("receiver", channel);
     body.put("groupLabels", Map.of());
     body.put(
@@ -140,7 +140,7 @@ public record NotificationFormatter(String root) {
     return body;
   }
 
-  private static String status(boolean resolved) {
+  private static String formatStatus(boolean resolved) {
     return resolved ? "resolved" : "firing";
   }
 
@@ -192,14 +192,14 @@ public record NotificationFormatter(String root) {
     event.put("routing_key", key);
     event.put("event_action", pagerDutyAction(notification));
     event.put("dedup_key", notification.id().toString());
-    event.put("client", NAME);
+    event.put("client", PRODUCT_NAME);
     String link = link(notification);
     if (!link.isEmpty()) {
       event.put("client_url", link);
     }
     Map<String, Object> payload = new LinkedHashMap<>();
     payload.put("summary", truncate(notification.headline(), MAX_PAGERDUTY_SUMMARY_LENGTH));
-    payload.put("source", notification.cluster().orElse(NAME));
+    payload.put("source", notification.cluster().orElse(PRODUCT_NAME));
     payload.put("severity", notification.severity().name().toLowerCase(Locale.ROOT));
     payload.put("custom_details", Map.of("alerts", text(notification)));
     event.put("payload", payload);
@@ -214,7 +214,7 @@ public record NotificationFormatter(String root) {
   private Map<String, Object> buildSlackMessage(Notification notification) {
     String link = link(notification);
     Map<String, Object> attachment = new LinkedHashMap<>();
-    attachment.put("color", color(notification));
+    attachment.put("color", slackColor(notification));
     attachment.put("fallback", escaped(notification.headline()));
     attachment.put(
         "text",
@@ -240,7 +240,7 @@ public record NotificationFormatter(String root) {
     return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
   }
 
-  private static String color(Notification notification) {
+  private static String slackColor(Notification notification) {
     return notification.isOver()
         ? GREEN
         : notification.severity() == Severity.CRITICAL ? RED : AMBER;

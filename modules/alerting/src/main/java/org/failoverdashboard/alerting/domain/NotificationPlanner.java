@@ -80,14 +80,14 @@ public record NotificationPlanner(
    */
   private static AlertSilence maintenanceSilence(String cluster, Node node) {
     Suspension suspension = node.maintainedBy();
-    Instant since = suspension == null ? Instant.EPOCH : suspension.since();
+    Instant maintenanceStart = suspension == null ? Instant.EPOCH : suspension.since();
     return new AlertSilence(
         UUID.nameUUIDFromBytes(
-            (node.id().value() + " " + since).getBytes(StandardCharsets.US_ASCII)),
+            (node.id().value() + " " + maintenanceStart).getBytes(StandardCharsets.US_ASCII)),
         new AlertScope(
             List.of(cluster), List.of(), List.of(), List.of(), List.of(Severity.WARNING.name())),
-        since,
-        suspension == null ? Instant.MAX : since.plus(MAINTENANCE_SILENCE),
+        maintenanceStart,
+        suspension == null ? Instant.MAX : maintenanceStart.plus(MAINTENANCE_SILENCE),
         suspension == null ? "" : suspension.by().name(),
         suspension == null ? "" : suspension.reason());
   }
@@ -100,9 +100,9 @@ public record NotificationPlanner(
     List<Alert> newAlerts =
         alerts.stream().filter(alert -> needsFirstNotification(alert, channel)).toList();
     Map<UUID, List<Alert>> deliveredAlerts = findDeliveredAlerts(channel);
-    boolean alertmanager = channel.type() == ChannelType.ALERTMANAGER;
+    boolean isAlertmanager = channel.type() == ChannelType.ALERTMANAGER;
     List<Alert> allAlerts = new ArrayList<>(newAlerts);
-    if (alertmanager) {
+    if (isAlertmanager) {
       deliveredAlerts.values().forEach(allAlerts::addAll);
     }
     Map<UUID, List<Alert>> separateGroups = new LinkedHashMap<>();
@@ -114,14 +114,14 @@ public record NotificationPlanner(
                 .add(alert));
     Predicate<Alert> groupable = alert -> !rejectedAlerts.containsKey(alert.id());
     List<Notification> dueNotifications =
-        alertmanager
+        isAlertmanager
             ? planFullSync(channel, allAlerts.stream().filter(groupable).toList())
-            : planIncremental(
+            : planIncrementalNotifications(
                 channel, newAlerts.stream().filter(groupable).toList(), deliveredAlerts, groupable);
     separateGroups.forEach((id, firingAlerts) ->
         dueNotifications.add(
             new Notification(
-                id, alertmanager ? Occasion.STILL_OPEN : occasion(firingAlerts), firingAlerts)));
+                id, isAlertmanager ? Occasion.STILL_OPEN : occasion(firingAlerts), firingAlerts)));
     return dueNotifications;
   }
 
@@ -153,14 +153,14 @@ public record NotificationPlanner(
    * with a duplicate that never resolves.
    */
   private static UUID deriveNotificationId(NotificationChannel channel, List<Alert> firingAlerts) {
-    Alert oldest =
+    Alert oldestAlert =
         Collections.min(
             firingAlerts, Comparator.comparing(Alert::openedAt).thenComparing(alert -> alert.id()));
     return UUID.nameUUIDFromBytes(
-        (channel.id() + " " + oldest.id()).getBytes(StandardCharsets.US_ASCII));
+        (channel.id() + " " + oldestAlert.id()).getBytes(StandardCharsets.US_ASCII));
   }
 
-  private List<Notification> planIncremental(
+  private List<Notification> planIncrementalNotifications(
       NotificationChannel channel,
       List<Alert> newAlerts,
       Map<UUID, List<Alert>> deliveredAlerts,
@@ -218,8 +218,8 @@ public record NotificationPlanner(
 
   /** Whether the grouping window after the last delivery has passed. */
   private boolean hasGroupWindowPassed(NotificationChannel channel) {
-    Instant last = channel.toldAt();
-    return last == null || !last.plus(GROUP_WINDOW).isAfter(now);
+    Instant lastDeliveryAt = channel.toldAt();
+    return lastDeliveryAt == null || !lastDeliveryAt.plus(GROUP_WINDOW).isAfter(now);
   }
 
   private boolean isUrgent(Alert alert) {
@@ -271,15 +271,15 @@ public record NotificationPlanner(
 
   /** Whether the alert became due for delivery but resolved before it was delivered. */
   private boolean wasMissed(Alert alert, NotificationChannel channel) {
-    Instant end = endTime(alert);
+    Instant endedAt = endTime(alert);
     return alert.openedAt().isAfter(channel.createdAt())
-        && !alert.openedAt().plus(GROUP_WINDOW).isAfter(end)
-        && end.plus(MAX_DELIVERY_DELAY).isAfter(now);
+        && !alert.openedAt().plus(GROUP_WINDOW).isAfter(endedAt)
+        && endedAt.plus(MAX_DELIVERY_DELAY).isAfter(now);
   }
 
   private boolean isReminderDue(Alert alert, NotificationChannel channel) {
-    Duration interval = routeTable.reminderInterval(alert, channel.name());
-    return !deliveryTo(alert, channel).lastAt().plus(interval).isAfter(now);
+    Duration reminderInterval = routeTable.reminderInterval(alert, channel.name());
+    return !deliveryTo(alert, channel).lastAt().plus(reminderInterval).isAfter(now);
   }
 
   private boolean isSilenced(Alert alert) {

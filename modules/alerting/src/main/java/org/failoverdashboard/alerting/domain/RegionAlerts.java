@@ -67,10 +67,10 @@ public final class RegionAlerts {
 
   /** Reports nothing if no region responds, because this instance is then probably isolated. */
   static Stream<AlertMatch> lostRegions(AlertFacts facts) {
-    Map<String, List<NodeView>> regions =
+    Map<String, List<NodeView>> nodesByRegion =
         groupNodesByRegion(facts.clusters().stream().map(ClusterAlertFacts::view));
-    boolean isolated = regions.values().stream().allMatch(RegionAlerts::areUnresponsive);
-    return regions.entrySet().stream()
+    boolean isolated = nodesByRegion.values().stream().allMatch(RegionAlerts::areUnresponsive);
+    return nodesByRegion.entrySet().stream()
         .filter(region -> !isolated && !facts.closed().contains(region.getKey()))
         .filter(region -> nodesInService(region).count() > 1 && areUnresponsive(region.getValue()))
         .map(region -> createRegionLostMatch(region.getKey(), facts));
@@ -103,7 +103,7 @@ public final class RegionAlerts {
   }
 
   private static AlertMatch createRegionLostMatch(String region, AlertFacts facts) {
-    List<String> clusters =
+    List<String> clusterNames =
         facts.clusters().stream()
             .map(ClusterAlertFacts::view)
             .filter(view -> view.nodes().stream().anyMatch(node -> node.region().equals(region)))
@@ -114,6 +114,6 @@ public final class RegionAlerts {
         "region " + region,
         region,
         "Region %s is unavailable. Affected clusters (%d): %s"
-            .formatted(region, clusters.size(), abbreviate(clusters)));
+            .formatted(region, clusterNames.size(), abbreviate(clusterNames)));
   }
 }

@@ -20,7 +20,7 @@ final class SlotAlerts {
   static final String CONSUMERS_BLOCKED = "logical-consumers-blocked";
 
   /** Spans two readiness checks, because one may run while a standby reconnects. */
-  private static final Duration TWO_CHECK_INTERVALS = Duration.ofSeconds(40);
+  private static final Duration SLOT_ALERT_DELAY = Duration.ofSeconds(40);
 
   static final List<AlertRule> RULES =
       List.of(
@@ -31,19 +31,19 @@ final class SlotAlerts {
               "a standby has used half of its WAL retention, or will use the rest within an hour; within 10 minutes if it streams or has just stopped",
               "the standby catches up, the limit is raised, or the WAL is lost",
               "Without that WAL, the standby needs a WAL archive or a rebuild. Restore its replication, or raise the named limit if every node has the disk space.",
-              facts -> matches(facts, WalRetentionState.AT_RISK)),
+              facts -> matchClusters(facts, WalRetentionState.AT_RISK)),
           new AlertRule(
               WAL_LOST,
               WARNING,
-              TWO_CHECK_INTERVALS,
+              SLOT_ALERT_DELAY,
               "a standby is not streaming, and its slot is missing or invalidated, or its WAL was removed",
               "the standby streams or is removed from the cluster",
               "Start the standby. If it cannot catch up from the primary or a WAL archive, rebuild it.",
-              facts -> matches(facts, WalRetentionState.LOST)),
+              facts -> matchClusters(facts, WalRetentionState.LOST)),
           new AlertRule(
               CONSUMERS_BLOCKED,
               WARNING,
-              TWO_CHECK_INTERVALS,
+              SLOT_ALERT_DELAY,
               "logical consumers wait for an inactive, missing or invalidated slot in the primary's synchronized_standby_slots",
               "every listed slot advances",
               "Consumers of failover slots receive no changes, and WAL accumulates. Restore the standby, or remove its slot from the list with the SQL on the Readiness page. Consumers can then get ahead of that standby, so list it again once it streams.",
@@ -51,7 +51,7 @@ final class SlotAlerts {
 
   private SlotAlerts() {}
 
-  private static Stream<AlertMatch> matches(AlertFacts facts, WalRetentionState state) {
+  private static Stream<AlertMatch> matchClusters(AlertFacts facts, WalRetentionState state) {
     return facts.clusters().stream().flatMap(cluster -> match(cluster, state, facts.at()).stream());
   }
 

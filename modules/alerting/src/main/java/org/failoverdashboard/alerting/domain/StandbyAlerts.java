@@ -106,11 +106,11 @@ final class StandbyAlerts {
 
   private static Optional<AlertMatch> matchNoStandby(ClusterAlertFacts cluster) {
     List<NodeView> standbys = cluster.standbys().toList();
-    boolean left =
+    boolean noneStreaming =
         cluster.diagnosis().primaryResponds()
             && !standbys.isEmpty()
             && standbys.stream().noneMatch(ClusterAlertFacts::isStreaming);
-    return left
+    return noneStreaming
         ? Optional.of(
             cluster.createMatchForNode(
                 standbys.getFirst().name(),

@@ -117,10 +117,10 @@ public class AlertMonitor {
   /** Called on the thread that records events. */
   void onIncidentChanged(@Observes IncidentChanged changed) {
     Incident incident = changed.incident();
-    Instant last = primaryLostAt;
+    Instant lastLossAt = primaryLostAt;
     if (incident.kind() == Incident.Kind.FAILOVER) {
       IncidentAlerts.lostAt(incident)
-          .filter(timestamp -> last == null || timestamp.isAfter(last))
+          .filter(timestamp -> lastLossAt == null || timestamp.isAfter(lastLossAt))
           .ifPresent(timestamp -> primaryLostAt = timestamp);
     }
   }
@@ -147,11 +147,11 @@ public class AlertMonitor {
 
   /** Loads the latency baselines once per hour, and keeps the previous ones on failure. */
   private Map<NodeId, LatencyBaseline> loadBaselines() {
-    Instant hour = time.now().truncatedTo(ChronoUnit.HOURS);
-    if (!hour.equals(baselineHour)) {
-      baselineHour = hour;
+    Instant currentHour = time.now().truncatedTo(ChronoUnit.HOURS);
+    if (!currentHour.equals(baselineHour)) {
+      baselineHour = currentHour;
       try {
-        baselines = chartService.latencyBaselines(hour);
+        baselines = chartService.latencyBaselines(currentHour);
       } catch (HistoryUnavailableException e) {
         LOG.log(Level.DEBUG, "Could not load the latency baselines for this hour", e);
       }

@@ -66,17 +66,17 @@ final class AlertRows {
 
   private static List<Alert> readDeliveries(Connection connection, List<Alert> alerts)
       throws SQLException {
-    Map<UUID, List<Alert.DeliveryRecord>> deliveries = new HashMap<>();
+    Map<UUID, List<Alert.DeliveryRecord>> deliveriesByAlert = new HashMap<>();
     Sql.each(
         connection,
         DELIVERIES_SQL,
         row ->
-            deliveries
+            deliveriesByAlert
                 .computeIfAbsent(row.getObject("alert_id", UUID.class), _ -> new ArrayList<>())
                 .add(readDeliveries(row)),
         connection.createArrayOf("uuid", alerts.stream().map(Alert::id).toArray()));
     return alerts.stream()
-        .map(alert -> alert.withDeliveries(deliveries.getOrDefault(alert.id(), List.of())))
+        .map(alert -> alert.withDeliveries(deliveriesByAlert.getOrDefault(alert.id(), List.of())))
         .toList();
   }
 

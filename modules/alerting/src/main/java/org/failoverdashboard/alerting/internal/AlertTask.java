@@ -23,16 +23,16 @@ class AlertTask {
 
   @Produces
   PeriodicTask task() {
-    return new PeriodicTask("evaluate-alerts", Duration.ofMillis(200), this::evaluate)
+    return new PeriodicTask("evaluate-alerts", Duration.ofMillis(200), this::evaluateAlerts)
         .when(() -> database.migrated() && schedule.isDue(monitor.isUrgent(), time.nanoTime()));
   }
 
-  private void evaluate() {
+  private void evaluateAlerts() {
     long startNanos = time.nanoTime();
     ControlDatabase.Status status = database.status();
-    boolean unreachable = status.state() == ControlDatabase.State.UNREACHABLE;
+    boolean databaseUnreachable = status.state() == ControlDatabase.State.UNREACHABLE;
     try {
-      if (unreachable) {
+      if (databaseUnreachable) {
         throw new ControlDatabaseException(status.reason());
       }
       notificationDispatcher.renewClaims();
@@ -43,7 +43,7 @@ class AlertTask {
       outageNotifier.onAvailable(isLeader);
     } catch (ControlDatabaseException outage) {
       outageNotifier.onUnavailable(
-          unreachable ? status.reason() : "The control database is unavailable.");
+          databaseUnreachable ? status.reason() : "The control database is unavailable.");
       throw outage;
     } finally {
       schedule.recordEvaluation(startNanos, time.nanoTime());

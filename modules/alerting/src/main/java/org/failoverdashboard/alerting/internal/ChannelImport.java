@@ -83,19 +83,19 @@ final class ChannelImport implements ImportSection {
   }
 
   private final AlertingForm form;
-  private final boolean prune;
+  private final boolean pruneChannels;
   private final AlertTransactions transactions;
   private final ChannelRows rows;
   private final StoredChannels channels;
 
   ChannelImport(
       AlertingForm form,
-      boolean prune,
+      boolean pruneChannels,
       AlertTransactions transactions,
       ChannelRows rows,
       StoredChannels channels) {
     this.form = form;
-    this.prune = prune;
+    this.pruneChannels = pruneChannels;
     this.transactions = transactions;
     this.rows = rows;
     this.channels = channels;
@@ -103,7 +103,7 @@ final class ChannelImport implements ImportSection {
 
   @Override
   public List<InventoryChange> changes() {
-    Plan plan = transactions.run(this::plan);
+    Plan plan = transactions.run(this::planImport);
     rejectForbiddenAddresses(plan);
     List<InventoryChange> changes = new ArrayList<>();
     plan.channels().stream().map(Wanted::toInventoryChange).forEach(changes::add);
@@ -141,14 +141,14 @@ final class ChannelImport implements ImportSection {
   public void write(Connection connection, Actor actor) throws SQLException {
     // Uses the same lock order as delivery: channels first, then events.
     Sql.execute(connection, "select from alert_channel order by name for update");
-    Plan plan = plan(connection);
+    Plan plan = planImport(connection);
     for (Wanted wanted : plan.channels()) {
       if (wanted.hasChanges()) {
         channels.save(connection, wanted.name(), wanted.target(), wanted.before(), actor);
       }
     }
-    for (String name : plan.deleted()) {
-      channels.delete(connection, name, actor);
+    for (String channelName : plan.deleted()) {
+      channels.delete(connection, channelName, actor);
     }
     List<AlertRoute> routes = plan.routes();
     if (routes != null && plan.changesRoutes()) {
@@ -156,7 +156,7 @@ final class ChannelImport implements ImportSection {
     }
   }
 
-  private Plan plan(Connection connection) throws SQLException {
+  private Plan planImport(Connection connection) throws SQLException {
     List<Violation> violations = new ArrayList<>();
     List<@Nullable NamedChannel> declaredChannels =
         Objects.requireNonNullElse(form.channels(), List.of());
@@ -178,11 +178,11 @@ final class ChannelImport implements ImportSection {
     }
     Set<String> existingNames = new LinkedHashSet<>(rows.names(connection));
     List<String> namesToDelete =
-        prune && form.channels() != null
+        pruneChannels && form.channels() != null
             ? existingNames.stream().filter(name -> !declaredNames.contains(name)).toList()
             : List.of();
-    List<AlertRoute> before = rows.routes(connection);
-    existingNames.addAll(AlertScopeValidator.named(before));
+    List<AlertRoute> previousRoutes = rows.routes(connection);
+    existingNames.addAll(AlertScopeValidator.named(previousRoutes));
     namesToDelete.forEach(existingNames::remove);
     existingNames.addAll(declaredNames);
     List<AlertRoute> routes = null;
@@ -193,21 +193,21 @@ final class ChannelImport implements ImportSection {
       violations.addAll(prefixViolations(FIELD_PREFIX + "routes", e));
     }
     InvalidInputException.throwIfAny(violations);
-    return new Plan(wanted, namesToDelete, before, routes);
+    return new Plan(wanted, namesToDelete, previousRoutes, routes);
   }
 
   private Wanted parseChannel(Connection connection, @Nullable NamedChannel channel)
       throws SQLException {
     String name = channel == null || channel.name() == null ? "" : channel.name();
     ChannelValidator.validateName(name);
-    Optional<ChannelTarget> before = channels.findStoredTarget(connection, name);
+    Optional<ChannelTarget> storedTarget = channels.findStoredTarget(connection, name);
     ChannelForm channelForm = Objects.requireNonNull(channel).form();
     return new Wanted(
         name,
         channelForm,
-        before,
+        storedTarget,
         ChannelValidator.validate(
-            before
+            storedTarget
                 .map(it -> ChannelValidator.fillOmittedFields(channelForm, it))
                 .orElse(channelForm)));
   }

@@ -73,14 +73,14 @@ final class ChannelRows {
   private static final String CLOSE_DELIVERIES_SQL =
       "update alert_told set over = true where channel_id = ? and not over";
 
-  private static final Duration ONE_MINUTE = Duration.ofMinutes(1);
+  private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
 
-  private final ObjectMapper json;
+  private final ObjectMapper objectMapper;
   private final SecretCipher secretCipher;
 
   @Inject
-  ChannelRows(ObjectMapper json, SecretCipher secretCipher) {
-    this.json = json;
+  ChannelRows(ObjectMapper objectMapper, SecretCipher secretCipher) {
+    this.objectMapper = objectMapper;
     this.secretCipher = secretCipher;
   }
 
@@ -151,7 +151,7 @@ final class ChannelRows {
           connection,
           MARK_UNREADABLE_SQL,
           "The channel address cannot be decrypted: " + e.getMessage(),
-          now.plus(ONE_MINUTE),
+          now.plus(RETRY_DELAY),
           channel.id());
       return Optional.empty();
     }
@@ -260,7 +260,7 @@ final class ChannelRows {
 
   String toJson(Object value) {
     try {
-      return json.writeValueAsString(value);
+      return objectMapper.writeValueAsString(value);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("Could not serialize the value as JSON", e);
     }
@@ -268,7 +268,7 @@ final class ChannelRows {
 
   private <T> T fromJson(String text, Class<T> type) {
     try {
-      return json.readValue(text, type);
+      return objectMapper.readValue(text, type);
     } catch (JsonProcessingException e) {
       // The cause is omitted because its message could quote a secret.
       throw new IllegalStateException(

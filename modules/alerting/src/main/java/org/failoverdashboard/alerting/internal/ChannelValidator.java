@@ -44,11 +44,11 @@ final class ChannelValidator {
   private static final Set<String> MAIL_SCHEMES = Set.of("smtp", "smtps");
   private static final Set<String> HTTP_SCHEMES = Set.of("http", "https");
   private static final Pattern EMAIL_PATTERN = Pattern.compile("[^\\s@<>,;\"]+@[^\\s@<>,;\"]+");
-  private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9_.-]{0,39}");
+  private static final Pattern NAME_PATTERN = Pattern.compile("[a-z0-9][a-z0-9_.-]{0,39}");
   private static final int MAX_RECIPIENTS = 50;
 
   /** The highest character code that is valid in an HTTP header. */
-  private static final int MAX_HEADER_CHAR = 255;
+  private static final int MAX_HEADER_CHAR_CODE = 255;
 
   private final ChannelForm form;
   private final List<Violation> violations = new ArrayList<>();
@@ -61,7 +61,7 @@ final class ChannelValidator {
    * @throws InvalidInputException if the channel name is invalid
    */
   static void validateName(String name) {
-    if (!NAME.matcher(name).matches()) {
+    if (!NAME_PATTERN.matcher(name).matches()) {
       throw new InvalidInputException(
           "name", "must be 1 to 40 lower-case letters, digits or any of - _ . such as on-call");
     }
@@ -104,9 +104,9 @@ final class ChannelValidator {
   private static boolean isSameServer(String address, String before) {
     try {
       URI uri = new URI(address);
-      URI other = URI.create(before);
-      return other.getHost().equalsIgnoreCase(uri.getHost())
-          && MAIL_SCHEMES.contains(other.getScheme())
+      URI previousUri = URI.create(before);
+      return previousUri.getHost().equalsIgnoreCase(uri.getHost())
+          && MAIL_SCHEMES.contains(previousUri.getScheme())
               == MAIL_SCHEMES.contains(String.valueOf(uri.getScheme()));
     } catch (URISyntaxException e) {
       return false;
@@ -129,8 +129,8 @@ final class ChannelValidator {
             : rawAddress;
     URI uri = parseUri(address);
     ChannelType type = explicitType.orElseGet(() -> inferType(uri));
-    Set<String> schemes = type == EMAIL ? MAIL_SCHEMES : HTTP_SCHEMES;
-    if (!schemes.contains(String.valueOf(uri.getScheme())) && violations.isEmpty()) {
+    Set<String> allowedSchemes = type == EMAIL ? MAIL_SCHEMES : HTTP_SCHEMES;
+    if (!allowedSchemes.contains(String.valueOf(uri.getScheme())) && violations.isEmpty()) {
       addViolation(
           "address",
           type == EMAIL
@@ -144,7 +144,7 @@ final class ChannelValidator {
     }
     if (type != PAGERDUTY
         && type != EMAIL
-        && secret.chars().anyMatch(character -> character > MAX_HEADER_CHAR)) {
+        && secret.chars().anyMatch(character -> character > MAX_HEADER_CHAR_CODE)) {
       addViolation("secret", "contains a character that is not valid in an Authorization header");
     }
     String user = validateText("user", form.user());

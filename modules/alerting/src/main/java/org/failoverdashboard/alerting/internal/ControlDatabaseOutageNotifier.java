@@ -39,7 +39,7 @@ final class ControlDatabaseOutageNotifier {
   private static final Duration MAX_RESOLUTION_DELAY = Duration.ofDays(1);
 
   /** How long other instances wait for the last leader to notify. */
-  private static final Duration THREE_MINUTES = Duration.ofMinutes(3);
+  private static final Duration FOLLOWER_ALERT_DELAY = Duration.ofMinutes(3);
 
   /** Leadership can expire shortly before the outage is detected. */
   private static final Duration RECENT_WINDOW = Duration.ofSeconds(15);
@@ -57,19 +57,19 @@ final class ControlDatabaseOutageNotifier {
   private final Time time;
 
   /** The channels as last read from the control database. */
-  private Map<String, ChannelTarget> targets = Map.of();
+  private Map<String, ChannelTarget> targetsByChannel = Map.of();
 
-  private @Nullable Long targetsReadAt;
-  private @Nullable Long lastLeaderAt;
+  private @Nullable Long targetsReadNanos;
+  private @Nullable Long lastLeaderNanos;
 
   /** The name of the last leader instance. */
-  private @Nullable String leader;
+  private @Nullable String leaderName;
 
-  private @Nullable Long unavailableSince;
-  private @Nullable Long lastAttemptAt;
+  private @Nullable Long outageStartNanos;
+  private @Nullable Long lastAttemptNanos;
   private @Nullable Notification notification;
   private @Nullable Instant recoveredAt;
-  private @Nullable Long resolutionAttemptAt;
+  private @Nullable Long resolutionAttemptNanos;
   private final Set<NotifiedChannel> notified = ConcurrentHashMap.newKeySet();
 
   /**
@@ -99,38 +99,38 @@ final class ControlDatabaseOutageNotifier {
   void onAvailable(boolean isLeader) {
     if (notification != null) {
       recoveredAt = time.now();
-      resolutionAttemptAt = null;
+      resolutionAttemptNanos = null;
     }
     notification = null;
-    unavailableSince = null;
-    lastAttemptAt = null;
+    outageStartNanos = null;
+    lastAttemptNanos = null;
     sendResolution();
     if (isLeader) {
-      lastLeaderAt = time.nanoTime();
+      lastLeaderNanos = time.nanoTime();
     }
     instanceRegistry.all().stream()
         .filter(RunningInstance::leads)
-        .forEach(instance -> leader = instance.name());
-    if (hasPassed(targetsReadAt, ONE_MINUTE)) {
-      targets = channels.apply(isLeader);
-      targetsReadAt = time.nanoTime();
+        .forEach(instance -> leaderName = instance.name());
+    if (hasElapsed(targetsReadNanos, ONE_MINUTE)) {
+      targetsByChannel = channels.apply(isLeader);
+      targetsReadNanos = time.nanoTime();
     }
   }
 
   /** Retries the resolution until each channel accepts it, so that paging stops. */
   private void sendResolution() {
     Instant end = recoveredAt;
-    if (end == null || notified.isEmpty() || !hasPassed(resolutionAttemptAt, ONE_MINUTE)) {
+    if (end == null || notified.isEmpty() || !hasElapsed(resolutionAttemptNanos, ONE_MINUTE)) {
       return;
     }
-    resolutionAttemptAt = time.nanoTime();
+    resolutionAttemptNanos = time.nanoTime();
     if (!end.plus(MAX_RESOLUTION_DELAY).isAfter(time.now())) {
       notified.clear();
     }
     for (NotifiedChannel notifiedChannel : notified) {
       List<Alert> resolvedAlerts =
           notifiedChannel.begun().alerts().stream().map(alert -> alert.endedAt(end)).toList();
-      send(
+      sendNotification(
           notifiedChannel.channel(),
           new Notification(
               notifiedChannel.begun().id(), Notification.Occasion.OVER, resolvedAlerts),
@@ -144,19 +144,19 @@ final class ControlDatabaseOutageNotifier {
    * @param reason a complete sentence
    */
   void onUnavailable(String reason) {
-    if (unavailableSince == null) {
-      unavailableSince = time.nanoTime();
+    if (outageStartNanos == null) {
+      outageStartNanos = time.nanoTime();
     }
     boolean wasLeader =
-        lastLeaderAt != null && unavailableSince - lastLeaderAt < RECENT_WINDOW.toNanos();
-    if (!hasPassed(unavailableSince, wasLeader ? ONE_MINUTE : THREE_MINUTES)
-        || !hasPassed(lastAttemptAt, ONE_MINUTE)
+        lastLeaderNanos != null && outageStartNanos - lastLeaderNanos < RECENT_WINDOW.toNanos();
+    if (!hasElapsed(outageStartNanos, wasLeader ? ONE_MINUTE : FOLLOWER_ALERT_DELAY)
+        || !hasElapsed(lastAttemptNanos, ONE_MINUTE)
         || (!wasLeader && isLeaderAlive())) {
       return;
     }
-    lastAttemptAt = time.nanoTime();
+    lastAttemptNanos = time.nanoTime();
     if (notification == null) {
-      String effect =
+      String impactMessage =
           wasLeader
               ? "No failover can be started. "
               : "This instance cannot reach the control database or the leader instance."
@@ -165,23 +165,23 @@ final class ControlDatabaseOutageNotifier {
           new Notification(
               idGenerator.next(),
               Notification.Occasion.BEGUN,
-              List.of(createAlert(effect + reason)));
+              List.of(createAlert(impactMessage + reason)));
     }
     Notification outageNotification = notification;
-    targets.forEach((channel, target) -> {
+    targetsByChannel.forEach((channel, target) -> {
       NotifiedChannel notifiedChannel = new NotifiedChannel(channel, outageNotification);
-      boolean alertmanager = target.type() == ChannelType.ALERTMANAGER;
-      if (alertmanager || !notified.contains(notifiedChannel)) {
-        send(
+      boolean isAlertmanager = target.type() == ChannelType.ALERTMANAGER;
+      if (isAlertmanager || !notified.contains(notifiedChannel)) {
+        sendNotification(
             channel,
-            alertmanager ? withOpenAlerts(outageNotification, channel) : outageNotification,
+            isAlertmanager ? withOpenAlerts(outageNotification, channel) : outageNotification,
             () -> notified.add(notifiedChannel));
       }
     });
   }
 
   private boolean isLeaderAlive() {
-    return peerViews.all().stream().anyMatch(peerView -> peerView.observer().equals(leader));
+    return peerViews.all().stream().anyMatch(peerView -> peerView.observer().equals(leaderName));
   }
 
   /**
@@ -202,7 +202,7 @@ final class ControlDatabaseOutageNotifier {
         Stream.concat(outageNotification.alerts().stream(), otherAlerts).toList());
   }
 
-  private boolean hasPassed(@Nullable Long since, Duration duration) {
+  private boolean hasElapsed(@Nullable Long since, Duration duration) {
     return since == null || time.nanoTime() - since >= duration.toNanos();
   }
 
@@ -222,8 +222,8 @@ final class ControlDatabaseOutageNotifier {
         List.of());
   }
 
-  private void send(String channel, Notification message, Runnable onAccepted) {
-    ChannelTarget target = targets.get(channel);
+  private void sendNotification(String channel, Notification message, Runnable onAccepted) {
+    ChannelTarget target = targetsByChannel.get(channel);
     if (target == null) {
       return;
     }

@@ -28,29 +28,29 @@ final class HttpSender {
 
   private final OutboundHttp outbound;
   private final BoundedHttpClient http;
-  private final ObjectMapper json;
+  private final ObjectMapper objectMapper;
 
   /**
    * @param tls defines the trusted certificates
    */
-  HttpSender(ObjectMapper json, SSLContext tls, OutboundHttp outbound) {
+  HttpSender(ObjectMapper objectMapper, SSLContext tls, OutboundHttp outbound) {
     this.outbound = outbound;
     this.http = outbound.client(tls);
-    this.json = json;
+    this.objectMapper = objectMapper;
   }
 
   DeliveryResult send(ChannelTarget target, Object body) throws InterruptedException {
     try {
       return toDeliveryResult(http.sendDiscardingBody(buildRequest(target, body)));
-    } catch (HttpTimeoutException slow) {
+    } catch (HttpTimeoutException timeoutException) {
       return retryLater("The receiver did not respond within " + TIMEOUT.toSeconds() + " s");
     } catch (JsonProcessingException | IllegalArgumentException _) {
       // Their messages would quote the address or the secret.
       return new DeliveryResult.Refused(
           "The address or secret contains a character that is not valid in an HTTP request");
     } catch (IOException failure) {
-      String peer = outbound.usesProxy(URI.create(target.address())) ? "proxy" : "receiver";
-      return retryLater(describeFailure(failure, peer));
+      String peerLabel = outbound.usesProxy(URI.create(target.address())) ? "proxy" : "receiver";
+      return retryLater(describeFailure(failure, peerLabel));
     }
   }
 
@@ -61,7 +61,7 @@ final class HttpSender {
             .request(URI.create(target.address()))
             .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
-            .POST(BodyPublishers.ofString(json.writeValueAsString(body)));
+            .POST(BodyPublishers.ofString(objectMapper.writeValueAsString(body)));
     // PagerDuty expects its key in the body.
     if (!target.secret().isEmpty() && target.type() != ChannelType.PAGERDUTY) {
       request.header("Authorization", target.secret());
@@ -92,14 +92,14 @@ final class HttpSender {
 
   /** Parses a {@code Retry-After} header that is given in seconds. */
   private static Duration retryAfter(HttpResponse<Void> response) {
-    long seconds =
+    long retrySeconds =
         response
             .headers()
             .firstValue("Retry-After")
             .filter(text -> text.matches("\\d{1,6}"))
             .map(Long::valueOf)
             .orElse(0L);
-    return Duration.ofSeconds(Math.min(seconds, MAX_RETRY_AFTER.toSeconds()));
+    return Duration.ofSeconds(Math.min(retrySeconds, MAX_RETRY_AFTER.toSeconds()));
   }
 
   private static DeliveryResult retryLater(String reason) {

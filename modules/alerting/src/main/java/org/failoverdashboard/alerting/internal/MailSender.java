@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends notifications by SMTP. Emails about the same notification form one thread. */
 final class MailSender {
   private static final Logger LOG = System.getLogger(MailSender.class.getName());
-  private static final String TIMEOUT_MS = "10000";
+  private static final String SOCKET_TIMEOUT_MS = "10000";
 
   /**
    * The timeout for the reply to the message data. A server may relay the message before it
@@ -53,7 +53,7 @@ final class MailSender {
   /** A socket factory that allows changing the read timeout of its last socket. */
   private static final class TimeoutSocketFactory extends SocketFactory {
     private final SocketFactory delegate;
-    private @Nullable Socket last;
+    private @Nullable Socket lastSocket;
 
     TimeoutSocketFactory(SocketFactory delegate) {
       this.delegate = delegate;
@@ -62,13 +62,13 @@ final class MailSender {
     @Override
     public Socket createSocket() throws IOException {
       Socket socket = delegate.createSocket();
-      last = socket;
+      lastSocket = socket;
       return socket;
     }
 
     void setReadTimeout(Duration limit) throws IOException {
-      if (last != null) {
-        last.setSoTimeout(Math.toIntExact(limit.toMillis()));
+      if (lastSocket != null) {
+        lastSocket.setSoTimeout(Math.toIntExact(limit.toMillis()));
       }
     }
 
@@ -97,12 +97,12 @@ final class MailSender {
 
   /** An email with a fixed Message-ID, which follow-up emails refer to. */
   private final class ThreadedMessage extends MimeMessage {
-    private final String id;
+    private final String messageId;
     private final TimeoutSocketFactory timeoutSocketFactory;
 
-    ThreadedMessage(Session session, String id, TimeoutSocketFactory timeoutSocketFactory) {
+    ThreadedMessage(Session session, String messageId, TimeoutSocketFactory timeoutSocketFactory) {
       super(session);
-      this.id = id;
+      this.messageId = messageId;
       this.timeoutSocketFactory = timeoutSocketFactory;
     }
 
@@ -115,7 +115,7 @@ final class MailSender {
 
     @Override
     protected void updateMessageID() throws MessagingException {
-      setHeader("Message-ID", id);
+      setHeader("Message-ID", messageId);
     }
   }
 
@@ -140,17 +140,17 @@ final class MailSender {
   }
 
   DeliveryResult send(Notification notification, ChannelTarget target, Instant now) {
-    URI server = URI.create(target.address());
-    boolean encrypted = server.getScheme().equals("smtps");
+    URI serverUri = URI.create(target.address());
+    boolean implicitTls = serverUri.getScheme().equals("smtps");
     TimeoutSocketFactory timeoutSocketFactory =
-        new TimeoutSocketFactory(encrypted ? tls.getSocketFactory() : SocketFactory.getDefault());
-    Properties properties = properties(server, !target.secret().isEmpty());
+        new TimeoutSocketFactory(implicitTls ? tls.getSocketFactory() : SocketFactory.getDefault());
+    Properties properties = smtpProperties(serverUri, !target.secret().isEmpty());
     properties.put(
-        "mail." + server.getScheme() + (encrypted ? ".ssl.socketFactory" : ".socketFactory"),
+        "mail." + serverUri.getScheme() + (implicitTls ? ".ssl.socketFactory" : ".socketFactory"),
         timeoutSocketFactory);
     // A fallback socket would not get the longer timeout for the message data.
-    properties.setProperty("mail." + server.getScheme() + ".socketFactory.fallback", "false");
-    if (encrypted) {
+    properties.setProperty("mail." + serverUri.getScheme() + ".socketFactory.fallback", "false");
+    if (implicitTls) {
       // For a write timeout, the library wraps the socket, treats it as unencrypted, and
       // applies TLS a second time (SocketFetcher.createSocket).
       properties.remove("mail.smtps.writetimeout");
@@ -158,22 +158,22 @@ final class MailSender {
     Session session = Session.getInstance(properties);
     try {
       Message mail = buildMessage(session, timeoutSocketFactory, notification, target, now);
-      Transport transport = session.getTransport(server.getScheme());
+      Transport transport = session.getTransport(serverUri.getScheme());
       try {
         transport.connect(
-            server.getHost(),
-            server.getPort(),
+            serverUri.getHost(),
+            serverUri.getPort(),
             target.user().isEmpty() ? null : target.user(),
             target.secret().isEmpty() ? null : target.secret());
         transport.sendMessage(mail, mail.getAllRecipients());
       } finally {
-        close(transport);
+        closeQuietly(transport);
       }
       return new DeliveryResult.Delivered("The mail server accepted the message");
     } catch (AuthenticationFailedException e) {
       return new DeliveryResult.Refused("The mail server rejected the user name or password");
     } catch (SendFailedException e) {
-      if (count(e.getValidSentAddresses()) > 0) {
+      if (countAddresses(e.getValidSentAddresses()) > 0) {
         // A retry would send duplicates to the accepted recipients.
         String summary =
             "The mail server accepted the message, but not for " + rejectedRecipients(e);
@@ -198,7 +198,7 @@ final class MailSender {
   }
 
   /** A failure to close does not affect a message that was already accepted. */
-  private static void close(Transport transport) {
+  private static void closeQuietly(Transport transport) {
     try {
       transport.close();
     } catch (MessagingException e) {
@@ -206,7 +206,7 @@ final class MailSender {
     }
   }
 
-  private static int count(Address @Nullable [] addresses) {
+  private static int countAddresses(Address @Nullable [] addresses) {
     return addresses == null ? 0 : addresses.length;
   }
 
@@ -219,19 +219,19 @@ final class MailSender {
   }
 
   /** Requires TLS when a password is used, and verifies the server's identity. */
-  private Properties properties(URI server, boolean password) {
-    String protocol = "mail." + server.getScheme() + ".";
+  private Properties smtpProperties(URI serverUri, boolean password) {
+    String propertyPrefix = "mail." + serverUri.getScheme() + ".";
     Properties properties = new Properties();
-    for (String limit : new String[] {"connectiontimeout", "timeout", "writetimeout"}) {
-      properties.setProperty(protocol + limit, TIMEOUT_MS);
+    for (String timeoutProperty : new String[] {"connectiontimeout", "timeout", "writetimeout"}) {
+      properties.setProperty(propertyPrefix + timeoutProperty, SOCKET_TIMEOUT_MS);
     }
-    properties.setProperty(protocol + "sendpartial", "true");
-    properties.setProperty(protocol + "quitwait", "false");
-    properties.setProperty(protocol + "auth", Boolean.toString(password));
-    properties.setProperty(protocol + "starttls.enable", "true");
-    properties.setProperty(protocol + "starttls.required", Boolean.toString(password));
-    properties.setProperty(protocol + "ssl.checkserveridentity", "true");
-    properties.put(protocol + "ssl.socketFactory", tls.getSocketFactory());
+    properties.setProperty(propertyPrefix + "sendpartial", "true");
+    properties.setProperty(propertyPrefix + "quitwait", "false");
+    properties.setProperty(propertyPrefix + "auth", Boolean.toString(password));
+    properties.setProperty(propertyPrefix + "starttls.enable", "true");
+    properties.setProperty(propertyPrefix + "starttls.required", Boolean.toString(password));
+    properties.setProperty(propertyPrefix + "ssl.checkserveridentity", "true");
+    properties.put(propertyPrefix + "ssl.socketFactory", tls.getSocketFactory());
     return properties;
   }
 
@@ -259,11 +259,11 @@ final class MailSender {
       threadedMessage.setHeader("References", thread);
       threadedMessage.setHeader("In-Reply-To", thread);
     }
-    MimeBodyPart text = new MimeBodyPart();
-    text.setText(formatPlainText(notification), UTF_8);
+    MimeBodyPart textPart = new MimeBodyPart();
+    textPart.setText(formatPlainText(notification), UTF_8);
     MimeBodyPart htmlPart = new MimeBodyPart();
     htmlPart.setText(formatHtml(notification), UTF_8, "html");
-    threadedMessage.setContent(new MimeMultipart("alternative", text, htmlPart));
+    threadedMessage.setContent(new MimeMultipart("alternative", textPart, htmlPart));
     threadedMessage.saveChanges();
     return threadedMessage;
   }
@@ -281,13 +281,13 @@ final class MailSender {
 
   private String formatHtml(Notification notification) {
     String link = formatter.link(notification);
-    String text =
+    String htmlBody =
         formatter.text(notification).stream()
             .map(line -> "<p>" + NotificationFormatter.escaped(line) + "</p>")
             .collect(Collectors.joining("\n"));
     return link.isEmpty()
-        ? text
-        : text + "\n<p><a href=\"" + link + "\">Open in the dashboard</a></p>";
+        ? htmlBody
+        : htmlBody + "\n<p><a href=\"" + link + "\">Open in the dashboard</a></p>";
   }
 
   private static String firstLine(MessagingException failure) {

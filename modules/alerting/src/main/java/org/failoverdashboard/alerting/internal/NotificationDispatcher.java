@@ -109,7 +109,7 @@ final class NotificationDispatcher {
   private final Set<UUID> activeDeliveries = ConcurrentHashMap.newKeySet();
 
   /** Keyed by channel and notification. Not stored, so a new leader retries immediately. */
-  private final Map<UUID, Map<UUID, Refusal>> refusals = new ConcurrentHashMap<>();
+  private final Map<UUID, Map<UUID, Refusal>> refusalsByChannel = new ConcurrentHashMap<>();
 
   @Inject
   NotificationDispatcher(
@@ -138,13 +138,13 @@ final class NotificationDispatcher {
   void deliver() {
     Instant now = time.now();
     // Copied first: the row of a delivery that ends during the query would be out of date.
-    Set<UUID> busyChannels = Set.copyOf(activeDeliveries);
+    Set<UUID> busyChannelIds = Set.copyOf(activeDeliveries);
     transactions
         .run(connection -> {
           List<NotificationChannel> readyChannels =
               rows.findAll(connection).stream()
                   .filter(channel ->
-                      !busyChannels.contains(channel.id()) && backoffExpired(channel, now))
+                      !busyChannelIds.contains(channel.id()) && backoffExpired(channel, now))
                   .toList();
           if (readyChannels.isEmpty()) {
             return readyChannels;
@@ -173,8 +173,8 @@ final class NotificationDispatcher {
     if (!activeDeliveries.isEmpty()) {
       transactions.run(connection -> {
         int renewedCount = 0;
-        for (UUID channel : activeDeliveries) {
-          renewedCount += Sql.update(connection, EXTEND_CLAIM_SQL, channel);
+        for (UUID channelId : activeDeliveries) {
+          renewedCount += Sql.update(connection, EXTEND_CLAIM_SQL, channelId);
         }
         return renewedCount;
       });
@@ -186,19 +186,19 @@ final class NotificationDispatcher {
       NotificationPlanner notificationPlanner, NotificationChannel channel) {
     if (channel.failures() == 0) {
       // The channel may have been edited or tested successfully since the rejection.
-      refusals.remove(channel.id());
+      refusalsByChannel.remove(channel.id());
     }
     Map<UUID, Refusal> channelRefusals = refusalsFor(channel);
-    Map<UUID, UUID> alerts = new HashMap<>();
+    Map<UUID, UUID> refusedAlerts = new HashMap<>();
     channelRefusals.forEach((notificationId, refusal) ->
-        refusal.alerts().forEach(alert -> alerts.put(alert.id(), notificationId)));
-    List<Notification> pending = notificationPlanner.due(channel, alerts);
+        refusal.alerts().forEach(alert -> refusedAlerts.put(alert.id(), notificationId)));
+    List<Notification> pending = notificationPlanner.due(channel, refusedAlerts);
     channelRefusals.keySet().retainAll(pending.stream().map(Notification::id).collect(toSet()));
     return pending;
   }
 
   private Map<UUID, Refusal> refusalsFor(NotificationChannel channel) {
-    return refusals.computeIfAbsent(channel.id(), _ -> new ConcurrentHashMap<>());
+    return refusalsByChannel.computeIfAbsent(channel.id(), _ -> new ConcurrentHashMap<>());
   }
 
   /** Returns the rejection if its retry is not yet due. */
@@ -266,13 +266,13 @@ final class NotificationDispatcher {
     }
     ChannelTarget target = decryptedTarget.get();
     Instant deliveredAt = null;
-    int failures = 0;
+    int failureCount = 0;
     String errorMessage = null;
     for (Notification notification : dueNotifications) {
-      Optional<Refusal> before = awaitingRetry(channel, notification, now);
-      if (before.isPresent()) {
-        failures = Math.max(failures, channel.failures());
-        errorMessage = before.get().why();
+      Optional<Refusal> previousRefusal = awaitingRetry(channel, notification, now);
+      if (previousRefusal.isPresent()) {
+        failureCount = Math.max(failureCount, channel.failures());
+        errorMessage = previousRefusal.get().why();
         continue;
       }
       switch (sender.send(notification, target, channel.name())) {
@@ -291,7 +291,7 @@ final class NotificationDispatcher {
             return;
           }
           recordRejection(channel, notification, reason);
-          failures =
+          failureCount =
               Math.max(channel.failures(), Math.min(channel.failures() + 1, FAILURE_THRESHOLD));
           errorMessage = reason;
         }
@@ -309,7 +309,7 @@ final class NotificationDispatcher {
         }
       }
     }
-    releaseClaim(channel, deliveredAt, failures, errorMessage, null);
+    releaseClaim(channel, deliveredAt, failureCount, errorMessage, null);
   }
 
   /** Schedules a retry of a rejected notification. The channel may still accept others. */
@@ -318,10 +318,10 @@ final class NotificationDispatcher {
     LOG.log(Level.WARNING, "Channel {0} rejected a notification: {1}", channel.name(), reason);
     Map<UUID, Refusal> channelRefusals = refusalsFor(channel);
     Instant now = time.now();
-    List<Notification> parts = NotificationPlanner.split(channel, notification);
-    if (parts.size() > 1) {
+    List<Notification> splitNotifications = NotificationPlanner.split(channel, notification);
+    if (splitNotifications.size() > 1) {
       // Retries immediately, because none of these alerts has been sent on its own.
-      parts.forEach(
+      splitNotifications.forEach(
           part -> channelRefusals.put(part.id(), new Refusal(part.alerts(), reason, 0, now)));
     } else {
       channelRefusals.compute(
@@ -346,18 +346,18 @@ final class NotificationDispatcher {
       Notification notification)
       throws SQLException {
     Instant now = time.now();
-    boolean unchanged = Sql.update(connection, RENEW_CLAIM_SQL, channel.id()) == 1;
-    if (!unchanged
+    boolean claimRenewed = Sql.update(connection, RENEW_CLAIM_SQL, channel.id()) == 1;
+    if (!claimRenewed
         && rows.readTargetOrRecordError(connection, channel, now)
             .filter(it -> it.addsNoRecipientsTo(usedTarget))
             .isEmpty()) {
       return false;
     }
-    boolean alertmanager = channel.type() == ChannelType.ALERTMANAGER;
+    boolean isAlertmanager = channel.type() == ChannelType.ALERTMANAGER;
     for (Alert alert : notification.alerts()) {
       Instant end = alert.resolvedAt();
       boolean resolved =
-          end != null && (!alertmanager || !end.plus(RESOLVED_RESEND_PERIOD).isAfter(now));
+          end != null && (!isAlertmanager || !end.plus(RESOLVED_RESEND_PERIOD).isAfter(now));
       rows.recordDelivery(connection, channel, notification, alert, now, resolved);
     }
     boolean hasNewAlerts =
@@ -377,7 +377,7 @@ final class NotificationDispatcher {
               "alerts",
               notification.alerts().stream().map(Alert::key).toList()));
     }
-    return unchanged;
+    return claimRenewed;
   }
 
   /**

@@ -62,7 +62,7 @@ final class StoredAlerts implements AlertService {
   private final ChannelRows rows;
   private final Supplier<List<Cluster>> clusterSource;
   private final EventStore eventStore;
-  private final BiConsumer<Alert, Actor> incident;
+  private final BiConsumer<Alert, Actor> incidentAssigner;
   private final AlertEvents events;
   private final IdGenerator idGenerator;
   private final Time time;
@@ -70,21 +70,21 @@ final class StoredAlerts implements AlertService {
 
   /**
    * @param clusterSource supplies all clusters in the inventory
-   * @param incident assigns an alert's incident to the user who acknowledged the alert
+   * @param incidentAssigner assigns an alert's incident to the user who acknowledged the alert
    */
   StoredAlerts(
       AlertTransactions transactions,
       ChannelRows rows,
       Supplier<List<Cluster>> clusterSource,
       EventStore eventStore,
-      BiConsumer<Alert, Actor> incident,
+      BiConsumer<Alert, Actor> incidentAssigner,
       IdGenerator idGenerator,
       Time time) {
     this.transactions = transactions;
     this.rows = rows;
     this.clusterSource = clusterSource;
     this.eventStore = eventStore;
-    this.incident = incident;
+    this.incidentAssigner = incidentAssigner;
     this.events = new AlertEvents(eventStore, idGenerator, time);
     this.idGenerator = idGenerator;
     this.time = time;
@@ -137,7 +137,7 @@ final class StoredAlerts implements AlertService {
               connection, List.of(createAcknowledgedEvent(alert, actor, strippedReason)));
           return alert;
         });
-    incident.accept(acknowledgedAlert, actor);
+    incidentAssigner.accept(acknowledgedAlert, actor);
     return acknowledgedAlert;
   }
 
@@ -177,13 +177,13 @@ final class StoredAlerts implements AlertService {
       Instant now = time.now();
       for (AlertChange change : changes) {
         switch (change) {
-          case AlertChange.Opened(var kind, AlertMatch alertMatch, var assignee) -> {
+          case AlertChange.Opened(var rule, AlertMatch alertMatch, var assignee) -> {
             Alert alert =
                 new Alert(
                     idGenerator.next(),
                     alertMatch.subject(),
-                    kind.id(),
-                    kind.severity(),
+                    rule.id(),
+                    rule.severity(),
                     alertMatch.summary(),
                     alertMatch.cluster(),
                     alertMatch.region(),
@@ -195,7 +195,7 @@ final class StoredAlerts implements AlertService {
             if (AlertRows.insert(connection, alert)) {
               newEvents.add(events.create(alert, "alert.opened", actor, alert.summary()));
               if (assignee != null
-                  && !AlertEvaluator.needsOwnAcknowledgment(kind.severity(), now, assignee)) {
+                  && !AlertEvaluator.needsOwnAcknowledgment(rule.severity(), now, assignee)) {
                 markAcknowledged(connection, alert.id(), assignee.by(), now, ASSIGNED_REASON);
                 newEvents.add(createAcknowledgedEvent(alert, assignee.by(), ASSIGNED_REASON));
               }

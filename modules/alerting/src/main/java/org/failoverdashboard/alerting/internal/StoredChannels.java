@@ -101,14 +101,14 @@ final class StoredChannels implements ChannelService {
    */
   Map<String, ChannelTarget> targets(boolean leader) {
     return transactions.run(connection -> {
-      Map<String, ChannelTarget> targets = new HashMap<>();
+      Map<String, ChannelTarget> targetsByChannel = new HashMap<>();
       for (NotificationChannel channel : rows.findAll(connection)) {
         (leader
                 ? rows.readTargetOrRecordError(connection, channel, time.now())
                 : rows.tryReadTarget(connection, channel))
-            .ifPresent(target -> targets.put(channel.name(), target));
+            .ifPresent(target -> targetsByChannel.put(channel.name(), target));
       }
-      return targets;
+      return targetsByChannel;
     });
   }
 
@@ -118,29 +118,29 @@ final class StoredChannels implements ChannelService {
     if (form == null) {
       throw new InvalidInputException("", "The request has no body. Send at least an address.");
     }
-    Optional<ChannelTarget> before =
+    Optional<ChannelTarget> storedTarget =
         transactions.run(connection -> findStoredTarget(connection, name));
     ChannelTarget target =
         ChannelValidator.validate(
-            before.map(it -> ChannelValidator.fillOmittedFields(form, it)).orElse(form));
+            storedTarget.map(it -> ChannelValidator.fillOmittedFields(form, it)).orElse(form));
     NotificationSender.findForbiddenReason(target)
         .ifPresent(reason -> {
           throw new InvalidInputException("address", reason);
         });
-    return transactions.run(connection -> save(connection, name, target, before, actor));
+    return transactions.run(connection -> save(connection, name, target, storedTarget, actor));
   }
 
   NotificationChannel save(
       Connection connection,
       String name,
       ChannelTarget target,
-      Optional<ChannelTarget> before,
+      Optional<ChannelTarget> storedTarget,
       Actor actor)
       throws SQLException {
     String displayAddress = ChannelValidator.formatDestination(target);
     UUID id = rows.find(connection, name).map(NotificationChannel::id).orElseGet(idGenerator::next);
     rows.save(connection, id, name, target, displayAddress, time.now());
-    if (before.filter(target::addsNoRecipientsTo).isEmpty()) {
+    if (storedTarget.filter(target::addsNoRecipientsTo).isEmpty()) {
       rows.clearDeliveries(connection, id);
     }
     NotificationChannel savedChannel = rows.find(connection, name).orElseThrow();
@@ -184,10 +184,10 @@ final class StoredChannels implements ChannelService {
 
   @Override
   public ChannelTestResult test(String name, Actor actor) {
-    UUID channel =
+    UUID channelId =
         transactions.run(connection ->
             rows.find(connection, name).orElseThrow(() -> channelNotFound(name)).id());
-    ChannelTarget target = transactions.run(connection -> rows.readTarget(connection, channel));
+    ChannelTarget target = transactions.run(connection -> rows.readTarget(connection, channelId));
     Instant now = time.now();
     Alert testAlert =
         new Alert(
@@ -220,8 +220,8 @@ final class StoredChannels implements ChannelService {
       return switch (deliveryResult) {
         case DeliveryResult.Delivered(String message, String rejectedRecipients) -> {
           transactions.run(connection -> {
-            rows.resetFailures(connection, channel, rejectedRecipients);
-            return channel;
+            rows.resetFailures(connection, channelId, rejectedRecipients);
+            return channelId;
           });
           yield new ChannelTestResult(true, message);
         }
@@ -243,9 +243,9 @@ final class StoredChannels implements ChannelService {
   @Override
   public List<AlertRoute> replaceRoutes(@Nullable List<@Nullable AlertRoute> routes, Actor actor) {
     return transactions.run(connection -> {
-      Set<String> names = new HashSet<>(rows.names(connection));
-      names.addAll(AlertScopeValidator.named(rows.routes(connection)));
-      return saveRoutes(connection, AlertScopeValidator.routes(routes, names), actor);
+      Set<String> channelNames = new HashSet<>(rows.names(connection));
+      channelNames.addAll(AlertScopeValidator.named(rows.routes(connection)));
+      return saveRoutes(connection, AlertScopeValidator.routes(routes, channelNames), actor);
     });
   }
 
@@ -277,15 +277,15 @@ final class StoredChannels implements ChannelService {
 
   /** Exports the address only for email, because other addresses can contain a secret. */
   private static NamedChannel exportChannel(String name, ChannelTarget target) {
-    boolean mail = target.type() == ChannelType.EMAIL;
+    boolean isEmail = target.type() == ChannelType.EMAIL;
     return new NamedChannel(
         name,
         target.type().name().toLowerCase(Locale.ROOT),
-        mail ? target.address() : null,
+        isEmail ? target.address() : null,
         null,
-        mail && !target.user().isEmpty() ? target.user() : null,
-        mail ? target.sender() : null,
-        mail ? List.copyOf(target.to()) : null);
+        isEmail && !target.user().isEmpty() ? target.user() : null,
+        isEmail ? target.sender() : null,
+        isEmail ? List.copyOf(target.to()) : null);
   }
 
   @Override

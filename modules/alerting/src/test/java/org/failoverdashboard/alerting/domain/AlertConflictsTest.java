@@ -62,7 +62,7 @@ class AlertConflictsTest {
   }
 
   @Test
-  void supersededAlertStaysOpenAndIsMarkedAsPast() {
+  void supersededAlertStaysOpenWithSummaryMarkedAsPast() {
     Alert slowCommitsAlert = Fleets.alert("orders", "slow-commits", Severity.WARNING, 0);
     AlertFacts stalledFacts = Fleets.facts(cluster(Kind.COMMITS_STALLED));
 

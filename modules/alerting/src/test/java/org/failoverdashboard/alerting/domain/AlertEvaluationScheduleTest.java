@@ -39,7 +39,7 @@ class AlertEvaluationScheduleTest {
   /** The last look before the loss was up to a second ago; the timer looks every 200 ms. */
   @ParameterizedTest
   @CsvSource({"250, failover", "450, failover", "5000, primary-lost"})
-  void alertsWithinOneSecondWithoutDisturbingFailover(int failoverMs, String kind) {
+  void evaluatesWithinOneSecondButRarelyDuringFailover(int failoverMs, String kind) {
     for (int before = 0; before < 1_000; before += 10) {
       AlertEvaluationSchedule evaluationSchedule = new AlertEvaluationSchedule();
       AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);

@@ -52,7 +52,7 @@ class AlertEvaluatorTest {
   }
 
   @Test
-  void delayCountsFromKnownStartOnSecondMatch() {
+  void alertDelayCountsFromConditionStartOnceMatchedTwice() {
     Incident incident =
         Fleets.incident("orders", Incident.State.RUNNING, null, IncidentPhase.CONFIRMED);
     AlertFacts facts =
@@ -94,7 +94,7 @@ class AlertEvaluatorTest {
 
   /** Incidents are not read yet, and the alert would only begin again. */
   @Test
-  void resolvesNothingDuringWarmUp() {
+  void resolvesNoAlertDuringEvaluatorWarmUp() {
     AlertEvaluator newEvaluator = new AlertEvaluator(AlertRules.RULES);
     Alert refusedAlert = Fleets.alert("orders", "failover-refused", Severity.CRITICAL, 0);
 
@@ -171,7 +171,7 @@ class AlertEvaluatorTest {
   /** As a standby cluster does for years. */
   @ParameterizedTest
   @ValueSource(strings = {"no-primary", "no-standby", "standby-away", "slow-commits"})
-  void resolvesAlertWhenClusterFollowsAnother(String kind) {
+  void resolvesAlertWhenClusterBecomesStandbyCluster(String kind) {
     AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
     Alert openAlert = Fleets.alert("orders", kind, Severity.CRITICAL, 0);
     AlertFacts followerFacts =
@@ -318,7 +318,7 @@ class AlertEvaluatorTest {
   }
 
   @Test
-  void reportsChangedSummary() {
+  void reportsSummaryChangeOfOpenAlert() {
     openAlerts.add(alert("slow"));
     matches.add(AlertMatch.withoutCluster("orders", null, "slower"));
 

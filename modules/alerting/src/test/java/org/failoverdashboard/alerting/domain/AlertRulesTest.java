@@ -460,7 +460,7 @@ class AlertRulesTest {
 
   /** After the loss of its region: that message says enough. */
   @Test
-  void notReadyBelongsToTheLostRegionOfAStandby() {
+  void notReadyAlertIsAttributedToStandbysLostRegion() {
     Finding blockingFinding = finding("replay-paused", Severity.FORBIDS_BOTH, null);
     ClusterAlertFacts orders =
         withFindings(cluster("orders", DEGRADED, PRIMARY, DOWN), blockingFinding);
@@ -565,7 +565,7 @@ class AlertRulesTest {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void rulesProduceExpectedAlerts(Case testCase) {
+  void eachRuleProducesExpectedAlertSummaries(Case testCase) {
     Map<String, String> summaries = new TreeMap<>();
     for (AlertRule kind : AlertRules.RULES) {
       kind.hits()
@@ -579,7 +579,7 @@ class AlertRulesTest {
 
   @ParameterizedTest
   @CsvSource({"90, 30, false", "91, 30, true", "20, 1, false", "22, 1, true"})
-  void slowerThanUsualRequiresTripleBaselineAndMinimumIncrease(
+  void latencyAlertRequiresTripleBaselineAndMinimumIncrease(
       long now, long baselineMs, boolean alertExpected) {
     NodeView slowNode =
         Fleets.withRoundTrip(HEALTHY_CLUSTER.view().nodes().getFirst(), Duration.ofMillis(now));
@@ -663,7 +663,7 @@ class AlertRulesTest {
   }
 
   @Test
-  void idsAreUnique() {
+  void alertRuleIdsAreUnique() {
     assertThat(AlertRules.RULES).extracting(AlertRule::id).doesNotHaveDuplicates();
   }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class LagAlertTest {
   @Test
-  void alertGivesCauseAndForecastOfTheStandbyThatIsNotDelayed() {
+  void lagAlertGivesCauseAndForecastOfNonDelayedStandby() {
     AlertFacts facts =
         Fleets.facts(
             Fleets.cluster(

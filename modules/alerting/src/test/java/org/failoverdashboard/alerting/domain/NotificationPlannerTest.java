@@ -68,7 +68,7 @@ class NotificationPlannerTest {
   }
 
   @Test
-  void sendsFirstLostPrimaryImmediatelyAndGroupsLaterOnes() {
+  void sendsFirstLostPrimaryAlertImmediatelyAndGroupsLaterOnes() {
     suspectRegions = Set.of();
     alerts.add(LAG_ALERT);
     assertThat(deliverAt(0)).isEmpty();
@@ -100,7 +100,7 @@ class NotificationPlannerTest {
   }
 
   @Test
-  void skipsAlertThatResolvesImmediately() {
+  void sendsNoNotificationForImmediatelyResolvedAlert() {
     alerts.add(PRIMARY_LOST_ALERT);
     resolve(PRIMARY_LOST_ALERT, 3);
 
@@ -143,7 +143,7 @@ class NotificationPlannerTest {
 
   /** It has no cluster, and so none of the tags by which a team gets its alerts. */
   @Test
-  void lostRegionSuppressesOnlyOnChannelsNotifiedOfIt() {
+  void lostRegionSuppressesClusterAlertsOnlyOnNotifiedChannels() {
     routes.add(
         new AlertRoute(
             new AlertScope(List.of(), List.of(), List.of("team:shop"), List.of(), List.of()),
@@ -158,7 +158,7 @@ class NotificationPlannerTest {
   }
 
   @Test
-  void brieflyLostRegionSuppressesNothing() {
+  void brieflyLostRegionSuppressesNoClusterAlerts() {
     alerts.add(lostRegionAlert());
     alerts.add(PRIMARY_LOST_ALERT);
     resolve(alerts.getFirst(), 3);
@@ -222,7 +222,7 @@ class NotificationPlannerTest {
   }
 
   @Test
-  void notifiesAfterSilenceEnds() {
+  void notifiesOfOpenAlertAfterSilenceEnds() {
     silences.add(
         new AlertSilence(
             new UUID(0, 0),
@@ -327,7 +327,7 @@ class NotificationPlannerTest {
     ", , , lag, , 0",
     ", , , primary-lost, CRITICAL, 1"
   })
-  void usesFirstMatchingRoute(
+  void alertIsSentByFirstMatchingRoute(
       String cluster, String region, String tag, String kind, String severity, int expectedCount) {
     AlertScope scope =
         new AlertScope(
@@ -344,7 +344,7 @@ class NotificationPlannerTest {
   }
 
   @Test
-  void routesMayContinueAndUnmatchedAlertsGoToAllChannels() {
+  void alertMayMatchSeveralRoutesAndDefaultsToAllChannels() {
     alerts.add(PRIMARY_LOST_ALERT);
     routes.add(new AlertRoute(null, List.of("elsewhere"), true, null));
     routes.add(new AlertRoute(null, List.of("here"), false, null));

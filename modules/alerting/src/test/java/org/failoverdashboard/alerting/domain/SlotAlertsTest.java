@@ -41,7 +41,7 @@ class SlotAlertsTest {
     "LAGGING, 1000, 100, 120,",
     "STREAMING, 10, 500, 120,"
   })
-  void warnsOnlyIfRemovalIsNear(
+  void warnsOnlyIfRetainedWalWillSoonBeRemoved(
       NodeState state, long backlogMb, long writeRateMb, long seconds, @Nullable String expected) {
     StandbyRetention retention =
         new StandbyRetention("orders-2", SOURCE, false, Lsn.ZERO, 100 * MB, LIMIT, null, null);
@@ -55,7 +55,7 @@ class SlotAlertsTest {
   }
 
   @Test
-  void warnsOfTheIdleTimeoutWithoutWrites() {
+  void warnsOfIdleSlotTimeoutEvenWithoutWrites() {
     StandbyRetention retention =
         new StandbyRetention(
             "orders-2",
@@ -84,7 +84,7 @@ class SlotAlertsTest {
   }
 
   @Test
-  void alertStaysOpenWhileThePositionIsUnknown() {
+  void alertStaysOpenWhileWalPositionIsUnknown() {
     StandbyRetention retention =
         new StandbyRetention("orders-2", SOURCE, false, null, null, null, null, null);
     Alert alert =

@@ -24,7 +24,7 @@ class ChannelValidatorTest {
     "https://example.com/hook?token=x, WEBHOOK, https://example.com",
     "https://hooks.slack.com.example.com/x, WEBHOOK, https://hooks.slack.com.example.com"
   })
-  void infersTypeFromAddress(String address, ChannelType type, String expectedDestination) {
+  void infersChannelTypeFromAddress(String address, ChannelType type, String expectedDestination) {
     ChannelTarget target = ChannelValidator.validate(form(null, address, null, null));
 
     assertThat(target.type()).isEqualTo(type);
@@ -74,7 +74,7 @@ class ChannelValidatorTest {
           -         | smtp://mail.example.com      | -       | c@d   | sender  | must be an address
           -         | smtp://mail.example.com      | a@b     | c d@e | to      | must be an address
           """)
-  void reportsInvalidField(
+  void invalidChannelIsRejectedWithFieldAndReason(
       @Nullable String type,
       @Nullable String address,
       @Nullable String user,
@@ -125,7 +125,7 @@ class ChannelValidatorTest {
   }
 
   @Test
-  void keepsOmittedFieldsOnlyForSameServer() {
+  void editKeepsOmittedFieldsOnlyIfServerIsUnchanged() {
     ChannelTarget before =
         new ChannelTarget(
             ChannelType.EMAIL,

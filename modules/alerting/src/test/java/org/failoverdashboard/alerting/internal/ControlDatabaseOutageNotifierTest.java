@@ -117,7 +117,7 @@ class ControlDatabaseOutageNotifierTest {
   }
 
   @Test
-  void retriesResolutionUntilAccepted() throws InterruptedException {
+  void retriesResolvedNotificationUntilAccepted() throws InterruptedException {
     notifier.onAvailable(true);
     assertThat(simulateOutage(100)).containsExactly("firing");
     receiver.enqueueStatus(503);
@@ -130,7 +130,7 @@ class ControlDatabaseOutageNotifierTest {
   }
 
   @Test
-  void followersNotifyOnlyIfFormerLeaderIsLost() throws InterruptedException {
+  void followersReportOutageOnlyIfFormerLeaderIsLost() throws InterruptedException {
     notifier.onAvailable(true);
     time.pass(Duration.ofMinutes(1));
     notifier.onAvailable(false);
@@ -145,7 +145,7 @@ class ControlDatabaseOutageNotifierTest {
   }
 
   @Test
-  void followerNotifiesAfterDelayWithoutRedis() throws InterruptedException {
+  void followerReportsOutageAfterDelayWithoutRedis() throws InterruptedException {
     notifier.onAvailable(false);
 
     assertThat(simulateOutage(180)).isEmpty();

@@ -99,7 +99,7 @@ class HttpSenderTest {
 
   /** Slack's certificate is signed by one of those that Java knows, a company's own by itself. */
   @Test
-  void trustsDefaultAndPrivateAuthorities(@TempDir Path directory)
+  void trustsDefaultAndPrivateCertificateAuthorities(@TempDir Path directory)
       throws GeneralSecurityException, IOException, InterruptedException {
     CertificateAuthority publicAuthority = CertificateAuthority.in(directory.resolve("world"));
     CertificateAuthority privateAuthority = CertificateAuthority.in(directory.resolve("company"));

@@ -42,7 +42,7 @@ class HttpServersIT {
   }
 
   @Test
-  void uvicornReceivesTheBody() throws Exception {
+  void uvicornServerReceivesWebhookBody() throws Exception {
     Files.writeString(
         directory.resolve("hook.py"),
         """

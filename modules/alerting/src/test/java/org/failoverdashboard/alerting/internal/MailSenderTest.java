@@ -60,7 +60,7 @@ class MailSenderTest {
   }
 
   @Test
-  void threadsResolutionWithOriginalEmail() throws MessagingException, IOException {
+  void resolutionEmailJoinsThreadOfOriginalEmail() throws MessagingException, IOException {
     assertThat(send(Occasion.BEGUN, "")).isInstanceOf(DeliveryResult.Delivered.class);
     assertThat(send(Occasion.OVER, "")).isInstanceOf(DeliveryResult.Delivered.class);
 
@@ -113,7 +113,7 @@ class MailSenderTest {
     "nobody, ",
     "bob, 'The mail server accepted the message, but not for bob@example.com'"
   })
-  void treatsPartialAcceptanceAsDelivered(
+  void emailAcceptedForSomeRecipientsCountsAsDelivered(
       String unknownRecipient, @Nullable String rejectedRecipients)
       throws IOException, InterruptedException {
     List<String> receivedLines = new CopyOnWriteArrayList<>();

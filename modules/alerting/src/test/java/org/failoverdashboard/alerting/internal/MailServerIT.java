@@ -42,7 +42,7 @@ class MailServerIT {
   }
 
   @Test
-  void encryptsWithStartTlsAndImplicitTls() throws IOException {
+  void encryptsMailWithStartTlsAndImplicitTls() throws IOException {
     Optional<Path> serverCertificate = Optional.of(server.certificate());
 
     assertThat(send(server.startTlsUrl(), "secret", serverCertificate))

@@ -212,7 +212,7 @@ class NotificationDispatcherIT {
   }
 
   @Test
-  void sendsOpeningAndResolutionOnceAcrossInstances() throws SQLException {
+  void notifiesOfAlertOpeningAndResolutionOnceAcrossInstances() throws SQLException {
     Receiver slack = createChannel("slack", ChannelType.SLACK);
     Receiver webhook = createChannel("webhook", ChannelType.WEBHOOK);
     openAlerts();
@@ -282,7 +282,7 @@ class NotificationDispatcherIT {
   }
 
   @Test
-  void keepsTheBackoffOfAnAttemptThatEndedAfterTheChannelWasRead() throws Exception {
+  void staleChannelReadDoesNotResetRetryBackoff() throws Exception {
     Receiver receiver = createBackdatedChannel();
     receiver.enqueueStatus(503);
     openAlerts("orders");
@@ -434,7 +434,7 @@ class NotificationDispatcherIT {
   /** What began together is refused together, and somebody waits for the other one. */
   @ParameterizedTest
   @EnumSource(names = {"WEBHOOK", "ALERTMANAGER"})
-  void rejectedKindDoesNotBlockOtherKinds(ChannelType type) throws SQLException {
+  void rejectedAlertKindDoesNotBlockOtherKinds(ChannelType type) throws SQLException {
     Receiver strictReceiver = createChannel("strict", type);
     strictReceiver.rejectContaining("standby-away");
     openAlerts("orders", "standby-away", "no-primary");
@@ -472,7 +472,7 @@ class NotificationDispatcherIT {
   }
 
   @Test
-  void retriesImmediatelyAfterChannelEdit() throws SQLException {
+  void retriesDeliveryImmediatelyAfterChannelEdit() throws SQLException {
     Receiver strictReceiver = createChannel("strict", ChannelType.WEBHOOK);
     strictReceiver.enqueueStatus(400);
     openAlerts();
@@ -488,7 +488,7 @@ class NotificationDispatcherIT {
   /** What the last address says to a try that began before is no fault of the new one. */
   @ParameterizedTest
   @ValueSource(ints = {200, 503})
-  void discardsOldAddressResultAfterEditDuringDelivery(int status) throws SQLException {
+  void ignoresDeliveryResultWhenChannelAddressChangedMeanwhile(int status) throws SQLException {
     Receiver oldReceiver = createChannel("here", ChannelType.WEBHOOK);
     oldReceiver.hang();
     oldReceiver.enqueueStatus(status);
@@ -505,7 +505,7 @@ class NotificationDispatcherIT {
   }
 
   @Test
-  void sendsNoDuplicateAfterSaveDuringDelivery() throws SQLException {
+  void savingChannelDuringDeliverySendsNoDuplicate() throws SQLException {
     Receiver receiver = createChannel("here", ChannelType.WEBHOOK);
     receiver.hang();
     openAlerts();
@@ -584,7 +584,7 @@ class NotificationDispatcherIT {
   }
 
   @Test
-  void clearsFailuresWhenNothingIsPendingOrTestSucceeds() throws SQLException {
+  void clearsChannelFailuresWhenNothingIsPendingOrTestSucceeds() throws SQLException {
     Receiver receiver = createChannel("here", ChannelType.WEBHOOK);
     String markFailedSql =
         "update alert_channel set failures = 2, trouble = 'The receiver returned HTTP 503'";
@@ -624,7 +624,7 @@ class NotificationDispatcherIT {
   }
 
   @Test
-  void testNotificationReportsResponse() {
+  void testNotificationReportsReceiverResponse() {
     Receiver receiver = createChannel("here", ChannelType.SLACK);
     receiver.enqueueStatus(404);
 

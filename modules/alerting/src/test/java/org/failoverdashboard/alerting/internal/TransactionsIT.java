@@ -58,7 +58,7 @@ class TransactionsIT {
   }
 
   @Test
-  void rollsBackAfterAnyThrowable() throws SQLException {
+  void rollsBackTransactionAfterAnyThrowable() throws SQLException {
     try (Connection connection = database.getConnection()) {
       for (Throwable failure : List.of(new IOException("disk full"), new StackOverflowError())) {
         assertThatThrownBy(() ->

@@ -26,8 +26,8 @@ final class AlertsCommand extends ViewCommand {
 
   @Override
   JsonNode fetch(ApiClient api) {
-    ObjectNode view = (ObjectNode) api.get("/alerts");
-    return all ? view : view.without("ended");
+    ObjectNode alertsResponse = (ObjectNode) api.get("/alerts");
+    return all ? alertsResponse : alertsResponse.without("ended");
   }
 
   @Override

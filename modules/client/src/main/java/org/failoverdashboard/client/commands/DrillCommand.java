@@ -95,8 +95,8 @@ final class DrillCommand extends PlannedCommand {
     if (!isRegional() && !confirmation.yes && target == null) {
       request.set("target", preview.get("would_promote"));
     }
-    JsonNode response = submit(session, path(), request);
-    JsonNode startedOperation = isRegional() ? response : response.path("operation");
+    JsonNode submitResponse = submit(session, path(), request);
+    JsonNode startedOperation = isRegional() ? submitResponse : submitResponse.path("operation");
     if (follower.noWait) {
       return follower.followNew(session, startedOperation, this::progress);
     }
@@ -110,8 +110,8 @@ final class DrillCommand extends PlannedCommand {
       return first.status();
     }
     session.printMessage(first.summary() + "\n\nWaiting for the switchback ...");
-    ExitStatus second = followSwitchback(session, drill);
-    return second == ExitStatus.OK ? first.status() : second;
+    ExitStatus switchbackStatus = followSwitchback(session, drill);
+    return switchbackStatus == ExitStatus.OK ? first.status() : switchbackStatus;
   }
 
   private Progress progress(JsonNode resource) {
@@ -120,7 +120,7 @@ final class DrillCommand extends PlannedCommand {
 
   /** The server starts the switchback as a separate operation, so it must be found in the list. */
   private ExitStatus followSwitchback(ClientSession session, ObjectNode drill) {
-    JsonNode first = isRegional() ? drill.path("move") : drill;
+    JsonNode firstLeg = isRegional() ? drill.path("move") : drill;
     Instant deadline = session.time().now().plus(SWITCHBACK_TIMEOUT);
     Function<JsonNode, Progress> searchProgress =
         page ->
@@ -129,11 +129,11 @@ final class DrillCommand extends PlannedCommand {
                 "",
                 List.of(),
                 "",
-                findSuccessor(first, page).isMissingNode() ? ExitStatus.PENDING : ExitStatus.OK,
+                findSuccessor(firstLeg, page).isMissingNode() ? ExitStatus.PENDING : ExitStatus.OK,
                 false);
     JsonNode next =
         findSuccessor(
-            first,
+            firstLeg,
             follower.poll(
                 session,
                 JsonTrees.object(),
@@ -166,11 +166,11 @@ final class DrillCommand extends PlannedCommand {
 
   /** Returns the next operation on the same cluster or region. The page lists the newest first. */
   private JsonNode findSuccessor(JsonNode first, JsonNode page) {
-    String scope = isRegional() ? "place" : "cluster";
+    String scopeField = isRegional() ? "place" : "cluster";
     return page.path("items")
         .valueStream()
         .takeWhile(item -> !text(item, "id").equals(text(first, "id")))
-        .filter(item -> text(item, scope).equals(text(first, scope)))
+        .filter(item -> text(item, scopeField).equals(text(first, scopeField)))
         .reduce(MissingNode.getInstance(), (_, older) -> older);
   }
 }

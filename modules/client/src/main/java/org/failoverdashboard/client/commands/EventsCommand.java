@@ -39,11 +39,11 @@ final class EventsCommand extends ViewCommand {
 
   @Override
   JsonNode fetch(ApiClient api) {
-    String path =
+    String eventsPath =
         PagedList.withParameter("/events", "stream", cluster == null ? "" : "cluster:" + cluster);
     return PagedList.read(
         api,
-        PagedList.withParameter(path, "correlation", correlation),
+        PagedList.withParameter(eventsPath, "correlation", correlation),
         limit,
         event -> text(event, "type").startsWith(type));
   }

@@ -35,9 +35,9 @@ final class Fields {
 
   /** Formats an enum constant. */
   static String label(JsonNode object, String field) {
-    String constant = text(object, field);
+    String enumConstant = text(object, field);
     return DISPLAY_LABELS.getOrDefault(
-        constant, constant.toLowerCase(Locale.ROOT).replace('_', ' '));
+        enumConstant, enumConstant.toLowerCase(Locale.ROOT).replace('_', ' '));
   }
 
   /** Describes an enum constant. A newer server may send one that this client does not know. */
@@ -73,14 +73,14 @@ final class Fields {
       return "";
     }
     double value = object.path(field).asDouble();
-    int unit = 0;
-    while (value >= 1024 && unit < SIZE_UNITS.size() - 1) {
+    int unitIndex = 0;
+    while (value >= 1024 && unitIndex < SIZE_UNITS.size() - 1) {
       value /= 1024;
-      unit++;
+      unitIndex++;
     }
-    return unit == 0
+    return unitIndex == 0
         ? (long) value + " B"
-        : Math.round(value * 10) / 10.0 + " " + SIZE_UNITS.get(unit);
+        : Math.round(value * 10) / 10.0 + " " + SIZE_UNITS.get(unitIndex);
   }
 
   /** Formats a data loss. Zero known bytes do not prove that nothing was lost. */

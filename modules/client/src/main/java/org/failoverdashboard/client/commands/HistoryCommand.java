@@ -32,34 +32,34 @@ final class HistoryCommand extends ViewCommand {
 
   @Override
   JsonNode fetch(ApiClient api) {
-    JsonNode view =
+    JsonNode incidentPage =
         PagedList.read(
             api,
             "/incidents",
             limit,
             item -> cluster == null || cluster.equals(text(item, "cluster")));
-    if (view.path("items").isEmpty() && cluster != null) {
+    if (incidentPage.path("items").isEmpty() && cluster != null) {
       // Fails for a misspelled name.
       api.get(ApiClient.path("clusters", cluster));
     }
-    return view;
+    return incidentPage;
   }
 
   @Override
   String render(JsonNode view) {
     Table table =
         new Table("STARTED", "CLUSTER", "KIND", "STATE", "FROM", "TO", "OUTAGE", "DATA LOSS", "ID");
-    for (JsonNode item : view.path("items")) {
+    for (JsonNode incident : view.path("items")) {
       table.add(
-          timestamp(item, "started_at"),
-          text(item, "cluster"),
-          label(item, "kind"),
-          Fields.incidentState(item),
-          text(item, "old_primary"),
-          text(item, "new_primary"),
-          duration(item, "rto_ms"),
-          loss(item, "rpo_bytes"),
-          text(item, "id"));
+          timestamp(incident, "started_at"),
+          text(incident, "cluster"),
+          label(incident, "kind"),
+          Fields.incidentState(incident),
+          text(incident, "old_primary"),
+          text(incident, "new_primary"),
+          duration(incident, "rto_ms"),
+          loss(incident, "rpo_bytes"),
+          text(incident, "id"));
     }
     return table.orElse("No incidents.");
   }

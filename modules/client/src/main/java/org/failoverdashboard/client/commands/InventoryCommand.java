@@ -34,11 +34,11 @@ final class InventoryCommand {
 
     @Override
     protected ExitStatus run(ClientSession session) {
-      String path = "/inventory?alerting=" + alerting;
+      String exportPath = "/inventory?alerting=" + alerting;
       if (session.json()) {
-        session.terminal().print(session.api().get(path).toPrettyString());
+        session.terminal().print(session.api().get(exportPath).toPrettyString());
       } else {
-        session.terminal().printYaml(session.api().get(path, FileFormat.YAML.mediaType));
+        session.terminal().printYaml(session.api().get(exportPath, FileFormat.YAML.mediaType));
       }
       if (session.terminal().out().checkError()) {
         throw ClientException.failed(
@@ -75,7 +75,7 @@ final class InventoryCommand {
         "Omitted fields return to their defaults, so start from an export."
       })
   static final class Apply extends ClientCommand {
-    private static final int MAX_BYTES = 1 << 20;
+    private static final int MAX_DOCUMENT_BYTES = 1 << 20;
 
     @Parameters(
         paramLabel = "FILE",
@@ -100,8 +100,8 @@ final class InventoryCommand {
 
     @Override
     protected ExitStatus run(ClientSession session) {
-      byte[] document = read(session.terminal());
-      JsonNode plan = send(session, document, true);
+      byte[] document = readDocument(session.terminal());
+      JsonNode plan = submitImport(session, document, true);
       String differences = formatDifferences(plan);
       if (confirmation.dryRun || differences.isEmpty()) {
         session.printResult(
@@ -111,20 +111,20 @@ final class InventoryCommand {
       session.printMessage(differences);
       confirmation.require(session, "Apply these changes?");
       if (!confirmation.yes
-          && !formatDifferences(send(session, document, true)).equals(differences)) {
+          && !formatDifferences(submitImport(session, document, true)).equals(differences)) {
         throw ClientException.refused(
             "The inventory changed after the plan was shown. Nothing was applied. Run the command again.");
       }
-      session.printResult(send(session, document, false), "\nApplied.");
+      session.printResult(submitImport(session, document, false), "\nApplied.");
       return ExitStatus.OK;
     }
 
     /** Returns raw bytes, because the server detects the encoding. */
-    private byte[] read(Terminal terminal) {
-      boolean standardInput = file.toString().equals("-");
-      try (InputStream in = standardInput ? terminal.in() : Files.newInputStream(file)) {
-        byte[] document = in.readNBytes(MAX_BYTES + 1);
-        if (document.length > MAX_BYTES) {
+    private byte[] readDocument(Terminal terminal) {
+      boolean fromStdin = file.toString().equals("-");
+      try (InputStream in = fromStdin ? terminal.in() : Files.newInputStream(file)) {
+        byte[] document = in.readNBytes(MAX_DOCUMENT_BYTES + 1);
+        if (document.length > MAX_DOCUMENT_BYTES) {
           throw ClientException.usage(
               "The file exceeds 1 MiB. Split it, and apply the parts without --prune.");
         }
@@ -135,7 +135,7 @@ final class InventoryCommand {
       }
     }
 
-    private JsonNode send(ClientSession session, byte[] document, boolean dryRun) {
+    private JsonNode submitImport(ClientSession session, byte[] document, boolean dryRun) {
       return session
           .api()
           .post(
@@ -147,12 +147,12 @@ final class InventoryCommand {
     private static String formatDifferences(JsonNode plan) {
       StringJoiner lines = new StringJoiner("\n");
       for (JsonNode change : plan.path("changes")) {
-        String object = text(change, "what") + " " + text(change, "name");
+        String objectLabel = text(change, "what") + " " + text(change, "name");
         switch (text(change, "action")) {
           case "unchanged" -> {}
-          case "created" -> lines.add("+ create " + object);
-          case "deleted" -> lines.add("- delete " + object);
-          default -> lines.add("~ change " + object);
+          case "created" -> lines.add("+ create " + objectLabel);
+          case "deleted" -> lines.add("- delete " + objectLabel);
+          default -> lines.add("~ change " + objectLabel);
         }
         for (JsonNode field : change.path("changes")) {
           lines.add(

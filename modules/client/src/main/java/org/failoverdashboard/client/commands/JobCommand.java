@@ -44,21 +44,21 @@ abstract class JobCommand extends PlannedCommand {
     if (!resume && !cancel) {
       return super.run(session);
     }
-    Set<String> states = resume ? Set.of("FAILED") : Set.of("FAILED", "RUNNING");
+    Set<String> eligibleStates = resume ? Set.of("FAILED") : Set.of("FAILED", "RUNNING");
     JsonNode job =
         listJobs(session.api(), cluster)
             .filter(this::matches)
             .findFirst()
-            .filter(newestJob -> states.contains(text(newestJob, "state")))
+            .filter(newestJob -> eligibleStates.contains(text(newestJob, "state")))
             .orElseThrow(() ->
                 ClientException.refused(
                     cluster + " has no such job to " + (resume ? "resume." : "cancel.")));
-    String path = Progress.ofJob(job).path();
+    String jobPath = Progress.ofJob(job).path();
     return resume
-        ? resume(session, job, path)
+        ? resumeJob(session, job, jobPath)
         : apply(
             session,
-            path,
+            jobPath,
             "cancel",
             JsonTrees.object(),
             "cancel the remaining steps of the " + label(job, "kind"));
@@ -68,7 +68,7 @@ abstract class JobCommand extends PlannedCommand {
     return api.get(ApiClient.path("clusters", cluster, "jobs")).path("items").valueStream();
   }
 
-  private ExitStatus resume(ClientSession session, JsonNode job, String path) {
+  private ExitStatus resumeJob(ClientSession session, JsonNode job, String path) {
     Table steps = new Table("STATE", "STEP");
     job.path("steps").forEach(step -> steps.add(label(step, "state"), text(step, "description")));
     if (confirmation.dryRun) {

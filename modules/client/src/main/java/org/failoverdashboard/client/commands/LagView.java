@@ -15,25 +15,25 @@ final class LagView {
 
   /** Returns one line, or nothing if the node has no analysis. */
   static String formatSummary(JsonNode node) {
-    JsonNode analysis = node.path("lag_analysis");
-    return analysis.isObject()
+    JsonNode lagAnalysis = node.path("lag_analysis");
+    return lagAnalysis.isObject()
         ? "%s is %s behind. Cause: %s. %s"
             .formatted(
                 text(node, "name"),
                 formatLag(node),
-                text(analysis, "label"),
-                text(analysis, "forecast"))
+                text(lagAnalysis, "label"),
+                text(lagAnalysis, "forecast"))
         : "";
   }
 
   /** Returns a block of lines, or nothing if the node has no analysis. */
   static String formatDetails(JsonNode node) {
-    JsonNode analysis = node.path("lag_analysis");
-    if (!analysis.isObject()) {
+    JsonNode lagAnalysis = node.path("lag_analysis");
+    if (!lagAnalysis.isObject()) {
       return "";
     }
     Table table = new Table("Lag:", text(node, "name") + " is " + formatLag(node) + " behind.");
-    table.add("Cause:", text(analysis, "label") + ". " + text(analysis, "summary"));
+    table.add("Cause:", text(lagAnalysis, "label") + ". " + text(lagAnalysis, "summary"));
     if (node.hasNonNull("lag_stages")) {
       table.add(
           "Stages:",
@@ -41,8 +41,8 @@ final class LagView {
               .map(stage -> stage + " " + size(node.path("lag_stages"), stage + "_bytes"))
               .collect(Collectors.joining(", ")));
     }
-    table.add("Forecast:", text(analysis, "forecast"));
-    table.add("Remedy:", text(analysis, "remedy"));
+    table.add("Forecast:", text(lagAnalysis, "forecast"));
+    table.add("Remedy:", text(lagAnalysis, "remedy"));
     return table.toString();
   }
 

@@ -38,9 +38,9 @@ final class ListCommand extends ViewCommand {
     JsonNode status = api.get("/status");
     Map<String, JsonNode> verdicts = new HashMap<>();
     api.get("/readiness").path("items").forEach(item -> verdicts.put(text(item, "cluster"), item));
-    for (String name : names) {
-      if (!verdicts.containsKey(name)) {
-        throw ClientException.failed("There is no cluster called " + name + ".");
+    for (String clusterName : names) {
+      if (!verdicts.containsKey(clusterName)) {
+        throw ClientException.failed("There is no cluster called " + clusterName + ".");
       }
     }
     ObjectNode view = JsonTrees.object();
@@ -80,11 +80,11 @@ final class ListCommand extends ViewCommand {
           standbys.add(node);
         }
       }
-      long streaming =
+      long streamingCount =
           standbys.stream()
               .filter(node -> Set.of("STREAMING", "LAGGING").contains(text(node, "state")))
               .count();
-      String lag =
+      String maxLag =
           standbys.stream()
               .max(Comparator.comparingLong(node -> node.path("lag_bytes").asLong(-1)))
               .map(node -> size(node, "lag_bytes"))
@@ -94,8 +94,8 @@ final class ListCommand extends ViewCommand {
           label(cluster, "diagnosis/kind"),
           primary,
           region,
-          streaming + "/" + standbys.size(),
-          lag,
+          streamingCount + "/" + standbys.size(),
+          maxLag,
           cluster.path("paused").asBoolean()
               ? "paused"
               : label(cluster, "verdict/state") + ReadinessCommand.qualifier(cluster));

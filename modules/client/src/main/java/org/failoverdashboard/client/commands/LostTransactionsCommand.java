@@ -66,13 +66,13 @@ final class LostTransactionsCommand extends ChangeCommand {
       session.printResult(emptyView, subject + " has had no failover.");
       return review || table != null ? ExitStatus.REFUSED : ExitStatus.OK;
     }
-    String path = ApiClient.path("incidents", text(incident, "id"));
-    ObjectNode view = (ObjectNode) session.api().get(path + "/lost-transactions");
+    String incidentPath = ApiClient.path("incidents", text(incident, "id"));
+    ObjectNode view = (ObjectNode) session.api().get(incidentPath + "/lost-transactions");
     view.set("incident", incident);
     if (table != null && file != null) {
-      download(session, path, findTable(view, table), file);
+      download(session, incidentPath, findTable(view, table), file);
     } else if (review) {
-      review(session, path, view);
+      markReviewed(session, incidentPath, view);
     } else {
       session.printResult(view, LostTransactionsView.render(view, limit));
     }
@@ -119,7 +119,7 @@ final class LostTransactionsCommand extends ChangeCommand {
         .orElse(incidents.path(0));
   }
 
-  private void review(ClientSession session, String path, ObjectNode view) {
+  private void markReviewed(ClientSession session, String path, ObjectNode view) {
     if (!view.at("/incident/loss_unreviewed").asBoolean()) {
       throw ClientException.refused(
           "Incident "
@@ -162,14 +162,14 @@ final class LostTransactionsCommand extends ChangeCommand {
     if (Files.exists(target)) {
       throw ClientException.usage(target + " already exists. Choose another name.");
     }
-    boolean csv = target.toString().toLowerCase(Locale.ROOT).endsWith(".csv");
+    boolean csvFormat = target.toString().toLowerCase(Locale.ROOT).endsWith(".csv");
     String rows =
         session
             .api()
             .get(
                 path
                     + ApiClient.path("lost-rows", text(entry, "id"))
-                    + (csv ? "?format=csv" : "?format=sql"),
+                    + (csvFormat ? "?format=csv" : "?format=sql"),
                 "*/*");
     try {
       Files.createFile(

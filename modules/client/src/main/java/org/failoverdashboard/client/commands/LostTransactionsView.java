@@ -20,14 +20,14 @@ final class LostTransactionsView {
    */
   static String render(JsonNode view, int limit) {
     JsonNode incident = view.path("incident");
-    Table summary = new Table("Incident:", text(incident, "id"));
-    summary.add("Cluster:", text(incident, "cluster"));
-    summary.add("Kind:", label(incident, "kind"));
-    summary.add("Started:", timestamp(incident, "started_at"));
-    summary.add("State:", Fields.incidentState(incident));
-    summary.add("Data loss:", loss(incident, "rpo_bytes"));
+    Table summaryTable = new Table("Incident:", text(incident, "id"));
+    summaryTable.add("Cluster:", text(incident, "cluster"));
+    summaryTable.add("Kind:", label(incident, "kind"));
+    summaryTable.add("Started:", timestamp(incident, "started_at"));
+    summaryTable.add("State:", Fields.incidentState(incident));
+    summaryTable.add("Data loss:", loss(incident, "rpo_bytes"));
     if (incident.hasNonNull("loss_review")) {
-      summary.add(
+      summaryTable.add(
           "Reviewed:",
           "%s by %s: %s"
               .formatted(
@@ -40,7 +40,7 @@ final class LostTransactionsView {
             .setEmptyValue(
                 "No report is available. It is created when rejoin.sh finds diverged WAL on the former primary.");
     view.path("items").forEach(report -> reports.add(renderReport(report, limit)));
-    return summary + "\n\n" + reports;
+    return summaryTable + "\n\n" + reports;
   }
 
   private static String renderReport(JsonNode report, int limit) {
@@ -54,13 +54,13 @@ final class LostTransactionsView {
           text(table, "rows"),
           text(table, "id"));
     }
-    Table transactions = new Table("COMMITTED", "XID", "TABLES");
+    Table transactionTable = new Table("COMMITTED", "XID", "TABLES");
     report
         .path("transactions")
         .valueStream()
         .limit(limit)
         .forEach(item ->
-            transactions.add(
+            transactionTable.add(
                 timestamp(item, "committed_at"),
                 text(item, "xid"),
                 String.join(", ", item.findValuesAsText("table"))));
@@ -73,7 +73,7 @@ final class LostTransactionsView {
             .formatted(headline, text(report, "node"), text(report, "diverged_at"))
         + optionalLine("Saved on its host in ", text(report, "saved/directory"))
         + optionalLine("\n", tables.orElse(""))
-        + optionalLine("\n", transactions.orElse(""))
+        + optionalLine("\n", transactionTable.orElse(""))
         + (report.path("transactions").size() > limit ? "\nRaise --limit to list more." : "")
         + optionalLine("", formatLines("Note: ", report.path("limitations"), JsonNode::asText));
   }

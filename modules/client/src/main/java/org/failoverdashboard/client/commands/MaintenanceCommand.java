@@ -39,14 +39,14 @@ final class MaintenanceCommand extends ChangeCommand {
     if (!enabled && until != null) {
       throw ClientException.usage("--until cannot be combined with off.");
     }
-    String end = TimeArguments.parseUntil(until, session.time().now());
+    String endTime = TimeArguments.parseUntil(until, session.time().now());
     return apply(
         session,
         ApiClient.path("clusters", cluster, "nodes", node),
         "maintenance",
-        JsonTrees.object().put("on", enabled).put("until", end),
+        JsonTrees.object().put("on", enabled).put("until", endTime),
         enabled
-            ? "put " + node + " in maintenance" + (end == null ? "" : " until " + end)
+            ? "put " + node + " in maintenance" + (endTime == null ? "" : " until " + endTime)
             : "end the maintenance of " + node);
   }
 }

@@ -25,10 +25,10 @@ final class PagedList {
     }
     ObjectNode view = JsonTrees.object();
     ArrayNode items = view.putArray("items");
-    String first = withParameter(path, "limit", Integer.toString(PAGE_SIZE));
+    String firstPagePath = withParameter(path, "limit", Integer.toString(PAGE_SIZE));
     String cursor = "";
     do {
-      JsonNode page = api.get(withParameter(first, "cursor", cursor));
+      JsonNode page = api.get(withParameter(firstPagePath, "cursor", cursor));
       page.path("items")
           .valueStream()
           .filter(filter)

@@ -24,12 +24,12 @@ final class PauseCommand extends ChangeCommand {
 
   @Override
   protected ExitStatus run(ClientSession session) {
-    String end = TimeArguments.parseUntil(until, session.time().now());
+    String endTime = TimeArguments.parseUntil(until, session.time().now());
     return apply(
         session,
         ApiClient.path("clusters", cluster),
         "pause",
-        JsonTrees.object().put("until", end),
-        "pause " + cluster + " until " + (end == null ? "it is resumed" : end));
+        JsonTrees.object().put("until", endTime),
+        "pause " + cluster + " until " + (endTime == null ? "it is resumed" : endTime));
   }
 }

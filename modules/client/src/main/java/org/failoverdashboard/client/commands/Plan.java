@@ -25,9 +25,9 @@ record Plan(String description, boolean allowed) {
     boolean allowed =
         text(decision, "outcome").equals(expected.name()) && decision.path("obstacles").isEmpty();
     StringBuilder output = new StringBuilder();
-    Table candidates = new Table("CANDIDATE", "REGION", "TL", "LSN", "SYNC", "BLOCKED BY");
+    Table candidateTable = new Table("CANDIDATE", "REGION", "TL", "LSN", "SYNC", "BLOCKED BY");
     for (JsonNode node : decision.path("candidates")) {
-      candidates.add(
+      candidateTable.add(
           text(node, "node"),
           text(node, "region"),
           text(node, "timeline"),
@@ -35,7 +35,7 @@ record Plan(String description, boolean allowed) {
           node.path("synchronous").asBoolean() ? "yes" : "no",
           text(node, "blocked_by"));
     }
-    output.append(candidates.orElse("")).append('\n');
+    output.append(candidateTable.orElse("")).append('\n');
     if (decision.path("obstacles").isEmpty()) {
       output.append(optionalLine(allowed ? "Plan: " : "Blocked: ", text(decision, "reason")));
     }
@@ -69,15 +69,15 @@ record Plan(String description, boolean allowed) {
    */
   static Plan ofMove(JsonNode preview) {
     Table table = new Table("CLUSTER", "FROM", "TO", "REGION", "OUTAGE", "DATA LOSS", "BLOCKED BY");
-    for (JsonNode item : preview.path("clusters")) {
+    for (JsonNode clusterPreview : preview.path("clusters")) {
       table.add(
-          text(item, "cluster"),
-          text(item, "from"),
-          text(item, "target"),
-          text(item, "target_region"),
-          duration(item, "estimate/duration_ms"),
-          loss(item, "bytes_at_risk"),
-          text(item, "blocked_by"));
+          text(clusterPreview, "cluster"),
+          text(clusterPreview, "from"),
+          text(clusterPreview, "target"),
+          text(clusterPreview, "target_region"),
+          duration(clusterPreview, "estimate/duration_ms"),
+          loss(clusterPreview, "bytes_at_risk"),
+          text(clusterPreview, "blocked_by"));
     }
     return new Plan(
         table.orElse("No primary needs to move.")
@@ -92,9 +92,9 @@ record Plan(String description, boolean allowed) {
 
   static Plan ofJob(JsonNode preview) {
     StringBuilder output = new StringBuilder();
-    int number = 1;
+    int stepNumber = 1;
     for (JsonNode step : preview.path("steps")) {
-      output.append(optionalLine(number++ + ". ", text(step, "description")));
+      output.append(optionalLine(stepNumber++ + ". ", text(step, "description")));
     }
     output.append(formatLines("Warning: ", preview.path("warnings"), JsonNode::asText));
     output.append(formatLines("Blocked: ", preview.path("blockers"), JsonNode::asText));

@@ -60,29 +60,29 @@ final class PolicyCommand {
 
     @Override
     protected ExitStatus run(ClientSession session) {
-      String path = ApiClient.path("clusters", cluster, "policy");
-      ObjectNode current = (ObjectNode) session.api().get(path);
+      String policyPath = ApiClient.path("clusters", cluster, "policy");
+      ObjectNode current = (ObjectNode) session.api().get(policyPath);
       ObjectNode changes = PolicySettings.changes(current, assignments);
-      Table plan = new Table("SETTING", "FROM", "TO");
+      Table changeTable = new Table("SETTING", "FROM", "TO");
       changes.forEachEntry((name, _) ->
-          plan.add(
+          changeTable.add(
               name, PolicySettings.format(current, name), PolicySettings.format(changes, name)));
       if (changes.isEmpty()) {
         session.printResult(current, "No changes.");
       } else if (confirmation.dryRun) {
         JsonNode updatedPolicy = current.deepCopy().setAll(changes);
-        validate(updatedPolicy);
-        session.printResult(updatedPolicy, plan + "\n\nNothing was changed.");
+        validatePolicy(updatedPolicy);
+        session.printResult(updatedPolicy, changeTable + "\n\nNothing was changed.");
       } else {
-        session.printMessage(plan.toString());
+        session.printMessage(changeTable.toString());
         confirmation.require(session, "Change the policy of " + cluster + "?");
-        session.printResult(session.api().update(path, changes), "\nApplied.");
+        session.printResult(session.api().update(policyPath, changes), "\nApplied.");
       }
       return ExitStatus.OK;
     }
 
     /** The policy endpoint has no dry run, so this runs the server's validator locally. */
-    private static void validate(JsonNode policy) {
+    private static void validatePolicy(JsonNode policy) {
       try {
         new ObjectMapper()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)

@@ -37,16 +37,16 @@ final class PolicySettings {
   static ObjectNode changes(JsonNode policy, List<String> assignments) {
     ObjectNode changes = JsonTrees.object();
     for (String assignment : assignments) {
-      String[] parts = assignment.split("=", 2);
-      if (parts.length < 2) {
+      String[] nameAndValue = assignment.split("=", 2);
+      if (nameAndValue.length < 2) {
         throw ClientException.usage(
             "Expected NAME=VALUE without spaces, such as slot_limit=16GB, not '"
                 + assignment
                 + "'.");
       }
-      String settingName = parts[0].strip().replace('-', '_');
+      String settingName = nameAndValue[0].strip().replace('-', '_');
       String name = fieldName(policy, settingName);
-      String value = parts[1].strip();
+      String value = nameAndValue[1].strip();
       if (changes.has(name)) {
         throw ClientException.usage(name + " is given twice.");
       }
@@ -56,7 +56,7 @@ final class PolicySettings {
             "%s needs a unit. Add one, or write %s=%s.".formatted(settingName, name, value));
       }
       try {
-        changes.set(name, parse(name, policy.path(name), value));
+        changes.set(name, parseValue(name, policy.path(name), value));
       } catch (IllegalArgumentException e) {
         throw ClientException.usage("%s %s, not '%s'.".formatted(name, e.getMessage(), value), e);
       }
@@ -93,7 +93,7 @@ final class PolicySettings {
                     .formatted(settingName, Cli.name())));
   }
 
-  private static JsonNode parse(String name, JsonNode current, String value) {
+  private static JsonNode parseValue(String name, JsonNode current, String value) {
     Optional<Quantity> quantity = Quantity.ofField(name);
     if (quantity.isPresent()) {
       // The other commands write 15m and GiB.
@@ -103,15 +103,15 @@ final class PolicySettings {
               .parse(value.replaceFirst("m$", "min").replaceFirst("(?<=[KMGT])iB$", "B")));
     }
     if (current.isBoolean()) {
-      require(value, "(?i)on|off|true|false", "on or off");
+      requireMatch(value, "(?i)on|off|true|false", "on or off");
       return NODES.booleanNode(value.matches("(?i)on|true"));
     }
     if (current.isIntegralNumber()) {
-      require(value, "\\d{1,9}", "a whole number");
+      requireMatch(value, "\\d{1,9}", "a whole number");
       return NODES.numberNode(Integer.parseInt(value));
     }
     if (current.isNumber()) {
-      require(value, "\\d{1,9}(\\.\\d+)?", "a number");
+      requireMatch(value, "\\d{1,9}(\\.\\d+)?", "a number");
       return NODES.numberNode(Double.parseDouble(value));
     }
     if (current.isArray()) {
@@ -125,7 +125,7 @@ final class PolicySettings {
     return NODES.textNode(value);
   }
 
-  private static void require(String value, String pattern, String expected) {
+  private static void requireMatch(String value, String pattern, String expected) {
     if (!value.matches(pattern)) {
       throw new IllegalArgumentException("must be " + expected);
     }

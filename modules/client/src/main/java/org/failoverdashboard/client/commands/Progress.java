@@ -37,11 +37,11 @@ record Progress(
       Set.of(FailoverStep.RESTORE.name(), FailoverStep.RELEASE.name());
 
   static Progress ofOperation(JsonNode operation) {
-    String id = text(operation, "id");
+    String operationId = text(operation, "id");
     String state = text(operation, "state");
     return new Progress(
-        ApiClient.path("operations", id),
-        id,
+        ApiClient.path("operations", operationId),
+        operationId,
         operation
             .path("steps")
             .valueStream()
@@ -71,10 +71,10 @@ record Progress(
 
   static Progress ofMove(JsonNode report) {
     JsonNode move = report.path("move");
-    String id = text(move, "id");
+    String moveId = text(move, "id");
     return new Progress(
-        ApiClient.path("moves", id),
-        id,
+        ApiClient.path("moves", moveId),
+        moveId,
         move.path("clusters")
             .valueStream()
             .map(item ->
@@ -98,7 +98,7 @@ record Progress(
   }
 
   static Progress ofJob(JsonNode job) {
-    String id = text(job, "id");
+    String jobId = text(job, "id");
     String cluster = text(job, "cluster");
     ExitStatus status =
         switch (text(job, "state")) {
@@ -127,8 +127,8 @@ record Progress(
       events.add(detail);
     }
     return new Progress(
-        ApiClient.path("clusters", cluster, "jobs", id),
-        id + " --cluster " + cluster,
+        ApiClient.path("clusters", cluster, "jobs", jobId),
+        jobId + " --cluster " + cluster,
         events,
         "Status: "
             + label(job, "state")

@@ -57,9 +57,9 @@ final class ProgressFollower {
       JsonNode initialResponse,
       Function<JsonNode, Progress> reader,
       Predicate<Progress> stopEarly) {
-    JsonNode last = poll(session, initialResponse, reader, stopEarly);
-    Progress progress = reader.apply(last);
-    session.printResult(last, progress.summary());
+    JsonNode lastResponse = poll(session, initialResponse, reader, stopEarly);
+    Progress progress = reader.apply(lastResponse);
+    session.printResult(lastResponse, progress.summary());
     return progress.status();
   }
 
@@ -70,14 +70,14 @@ final class ProgressFollower {
       Function<JsonNode, Progress> reader,
       Predicate<Progress> stopEarly) {
     long lastResponseNanos = session.time().nanoTime();
-    long start = firstPollNanos == null ? lastResponseNanos : firstPollNanos;
-    firstPollNanos = start;
+    long startNanos = firstPollNanos == null ? lastResponseNanos : firstPollNanos;
+    firstPollNanos = startNanos;
     boolean connected = true;
     Set<String> printedLines = Set.of();
-    JsonNode current = initialResponse;
+    JsonNode currentResponse = initialResponse;
     while (true) {
-      Progress progress = reader.apply(current);
-      Duration elapsed = Duration.ofNanos(session.time().nanoTime() - start);
+      Progress progress = reader.apply(currentResponse);
+      Duration elapsed = Duration.ofNanos(session.time().nanoTime() - startNanos);
       for (String event : progress.events()) {
         if (!printedLines.contains(event)) {
           session.printMessage("%4d s  %s".formatted(elapsed.toSeconds(), event));
@@ -88,11 +88,11 @@ final class ProgressFollower {
           || noWait
           || stopEarly.test(progress)
           || (timeout != null && elapsed.compareTo(timeout) >= 0)) {
-        return current;
+        return currentResponse;
       }
       session.sleep(POLL_INTERVAL);
       try {
-        current = session.api().get(progress.path());
+        currentResponse = session.api().get(progress.path());
         lastResponseNanos = session.time().nanoTime();
         connected = true;
       } catch (ApiException e) {

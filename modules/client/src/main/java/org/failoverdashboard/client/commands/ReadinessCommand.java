@@ -39,23 +39,23 @@ final class ReadinessCommand extends ViewCommand {
             : ApiClient.path("clusters", cluster, "readiness") + "?now=" + !watch);
   }
 
-  private List<JsonNode> clusters(JsonNode view) {
+  private List<JsonNode> selectedClusters(JsonNode view) {
     return cluster == null ? view.path("items").valueStream().toList() : List.of(view);
   }
 
   @Override
   String render(JsonNode view) {
-    return cluster == null ? formatSummary(clusters(view)) : describeCluster(view);
+    return cluster == null ? formatSummary(selectedClusters(view)) : describeCluster(view);
   }
 
   private static String formatSummary(List<JsonNode> clusters) {
     Table table = new Table("CLUSTER", "FAILOVER", "FINDINGS", "REASON");
-    for (JsonNode item : clusters) {
+    for (JsonNode readiness : clusters) {
       table.add(
-          text(item, "cluster"),
-          label(item, "verdict/state") + qualifier(item),
-          Integer.toString(item.path("findings").size()),
-          text(item, "verdict/reason"));
+          text(readiness, "cluster"),
+          label(readiness, "verdict/state") + qualifier(readiness),
+          Integer.toString(readiness.path("findings").size()),
+          text(readiness, "verdict/reason"));
     }
     return table.orElse("No clusters found.");
   }
@@ -77,7 +77,7 @@ final class ReadinessCommand extends ViewCommand {
     return item.path("unverified").isEmpty() ? "" : ", not fully verified";
   }
 
-  private static String recovery(JsonNode item) {
+  private static String formatRecovery(JsonNode item) {
     if (!item.path("verified").asBoolean()) {
       return "not verified";
     }
@@ -90,15 +90,15 @@ final class ReadinessCommand extends ViewCommand {
     }
     Table table = new Table("FAILURE", "RECOVERY", "CAN BE LOST", "OUTAGE", "LAST PROVED");
     StringBuilder details = new StringBuilder();
-    for (JsonNode item : view.path("coverage")) {
+    for (JsonNode scenario : view.path("coverage")) {
       table.add(
-          text(item, "failure"),
-          recovery(item),
-          text(item, "data_loss"),
-          text(item, "outage"),
-          Fields.timestamp(item, "last_proved_at"));
+          text(scenario, "failure"),
+          formatRecovery(scenario),
+          text(scenario, "data_loss"),
+          text(scenario, "outage"),
+          Fields.timestamp(scenario, "last_proved_at"));
       details.append(
-          optionalLine("  " + text(item, "failure") + ": ", text(item, "recovery") + "."));
+          optionalLine("  " + text(scenario, "failure") + ": ", text(scenario, "recovery") + "."));
     }
     return "\n\n"
         + table
@@ -130,7 +130,7 @@ final class ReadinessCommand extends ViewCommand {
 
   @Override
   ExitStatus status(JsonNode view) {
-    return clusters(view).stream()
+    return selectedClusters(view).stream()
             .allMatch(item -> Set.of("READY", "MONITOR_ONLY").contains(text(item, "verdict/state")))
         ? ExitStatus.OK
         : ExitStatus.REFUSED;

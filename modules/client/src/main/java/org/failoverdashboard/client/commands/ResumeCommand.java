@@ -18,7 +18,7 @@ final class ResumeCommand extends ChangeCommand {
 
   @Override
   protected ExitStatus run(ClientSession session) {
-    preview(session);
+    confirmPreview(session);
     return apply(
         session,
         ApiClient.path("clusters", cluster),
@@ -28,7 +28,7 @@ final class ResumeCommand extends ChangeCommand {
   }
 
   /** Asks only on a terminal, so that scripts need no {@code --yes}. */
-  private void preview(ClientSession session) {
+  private void confirmPreview(ClientSession session) {
     JsonNode preview;
     try {
       preview = session.api().get(ApiClient.path("clusters", cluster, "resume-preview"));

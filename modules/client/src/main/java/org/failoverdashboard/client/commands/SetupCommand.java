@@ -69,7 +69,7 @@ final class SetupCommand extends ClientCommand {
                     session.time(),
                     false)
                 : session);
-    SetupPlan plan = plan(session, jobs);
+    SetupPlan plan = planSetup(session, jobs);
     if (confirmation.dryRun || print != null) {
       ObjectNode result = JsonTrees.object().put("cluster", plan.cluster());
       ArrayNode steps = result.putArray("steps");
@@ -88,19 +88,19 @@ final class SetupCommand extends ClientCommand {
     if (!plan.steps().isEmpty()) {
       confirmation.require(
           session, "Apply this plan? A copy of each edited file is kept next to it.");
-      plan.steps().forEach(step -> apply(session, step));
+      plan.steps().forEach(step -> applyStep(session, step));
     }
-    JsonNode readiness = verify(session, plan.cluster());
+    JsonNode readiness = verifyReadiness(session, plan.cluster());
     printHaproxy(session, plan);
     if (isProtected(readiness) && wantsDrill(terminal, plan)) {
       jobs.drill(plan.cluster());
-      readiness = verify(session, plan.cluster());
+      readiness = verifyReadiness(session, plan.cluster());
     }
     session.printResult(readiness, ReadinessCommand.describeCluster(readiness));
     return isProtected(readiness) ? ExitStatus.OK : ExitStatus.REFUSED;
   }
 
-  private SetupPlan plan(ClientSession session, SetupJobs jobs) {
+  private SetupPlan planSetup(ClientSession session, SetupJobs jobs) {
     session.printMessage("Inspecting the hosts ...");
     try {
       return new SetupPlanner(session, options).plan(jobs);
@@ -111,7 +111,7 @@ final class SetupCommand extends ClientCommand {
     }
   }
 
-  private static void apply(ClientSession session, SetupPlan.Step step) {
+  private static void applyStep(ClientSession session, SetupPlan.Step step) {
     session.printMessage("==> " + step.title());
     try {
       step.action().run();
@@ -125,11 +125,11 @@ final class SetupCommand extends ClientCommand {
   }
 
   /** Repeats the checks for a while, because the last changes take a moment to reach every node. */
-  private static JsonNode verify(ClientSession session, String cluster) {
+  private static JsonNode verifyReadiness(ClientSession session, String cluster) {
     session.printMessage("==> Check the hosts and the cluster");
-    String path = ApiClient.path("clusters", cluster, "readiness");
-    session.await(SETTLE_TIME, () -> isProtected(session.api().get(path + "?now=true")));
-    return session.api().get(path);
+    String readinessPath = ApiClient.path("clusters", cluster, "readiness");
+    session.await(SETTLE_TIME, () -> isProtected(session.api().get(readinessPath + "?now=true")));
+    return session.api().get(readinessPath);
   }
 
   /** A load balancer cannot know a new standby yet, so that finding is only shown. */
@@ -167,11 +167,11 @@ final class SetupCommand extends ClientCommand {
       Files.createDirectories(directory);
       for (Map.Entry<String, String> script : plan.scripts().entrySet()) {
         // A temporary file is readable only by its owner.
-        Path file =
+        Path tempFile =
             Files.writeString(Files.createTempFile(directory, "setup", ""), script.getValue());
-        Path target = directory.resolve(script.getKey() + ".sh");
+        Path scriptFile = directory.resolve(script.getKey() + ".sh");
         session.printMessage(
-            "Wrote " + Files.move(file, target, StandardCopyOption.REPLACE_EXISTING));
+            "Wrote " + Files.move(tempFile, scriptFile, StandardCopyOption.REPLACE_EXISTING));
       }
     } catch (IOException e) {
       throw ClientException.failed(

@@ -20,7 +20,7 @@ record SetupJobs(ClientSession session) implements SetupPlan.Jobs {
 
   @Override
   public void rebuild(String cluster, String node) {
-    run(
+    runJob(
         cluster,
         "REBUILD",
         ApiClient.path("clusters", cluster, "nodes", node, "rebuild"),
@@ -30,7 +30,7 @@ record SetupJobs(ClientSession session) implements SetupPlan.Jobs {
   /** Restarts in place, because the clients may not follow a switchover yet. */
   @Override
   public void restart(String cluster) {
-    run(
+    runJob(
         cluster,
         "RESTART",
         ApiClient.path("clusters", cluster, "restart"),
@@ -38,7 +38,7 @@ record SetupJobs(ClientSession session) implements SetupPlan.Jobs {
   }
 
   /** Follows the job of an interrupted setup instead of starting a second one. */
-  private void run(String cluster, String kind, String path, ObjectNode request) {
+  private void runJob(String cluster, String kind, String path, ObjectNode request) {
     JsonNode job =
         JobCommand.listJobs(session.api(), cluster)
             .filter(it ->
@@ -48,23 +48,23 @@ record SetupJobs(ClientSession session) implements SetupPlan.Jobs {
             .findFirst()
             .orElseGet(
                 () -> PlannedCommand.submit(session, path, request.put("reason", AUDIT_REASON)));
-    follow(job, Progress::ofJob);
+    followProgress(job, Progress::ofJob);
   }
 
   void drill(String cluster) {
-    String path = ApiClient.path("clusters", cluster);
-    String primary = text(session.api().get(path + "/status"), "primary");
-    session.api().update(path + "/policy", JsonTrees.object().put("drills_allowed", true));
-    follow(
+    String clusterPath = ApiClient.path("clusters", cluster);
+    String primary = text(session.api().get(clusterPath + "/status"), "primary");
+    session.api().update(clusterPath + "/policy", JsonTrees.object().put("drills_allowed", true));
+    followProgress(
         PlannedCommand.submit(
-                session, path + "/drill", JsonTrees.object().put("reason", AUDIT_REASON))
+                session, clusterPath + "/drill", JsonTrees.object().put("reason", AUDIT_REASON))
             .path("operation"),
         Progress::ofOperation);
     session.printMessage("Waiting for " + primary + " to rejoin, and for the switchback ...");
     if (!session.await(
         Duration.ofMinutes(11),
         () -> {
-          JsonNode status = session.api().get(path + "/status");
+          JsonNode status = session.api().get(clusterPath + "/status");
           return text(status, "primary").equals(primary)
               && text(status, "diagnosis/kind").equals("HEALTHY");
         })) {
@@ -74,7 +74,7 @@ record SetupJobs(ClientSession session) implements SetupPlan.Jobs {
     }
   }
 
-  private void follow(JsonNode startResponse, Function<JsonNode, Progress> reader) {
+  private void followProgress(JsonNode startResponse, Function<JsonNode, Progress> reader) {
     ExitStatus status =
         new ProgressFollower().follow(session, startResponse, reader, Progress::needsUser);
     if (status != ExitStatus.OK) {

@@ -31,8 +31,8 @@ final class ShowCommand extends ViewCommand {
 
   @Override
   JsonNode fetch(ApiClient api) {
-    String path = ApiClient.path("clusters", cluster);
-    ObjectNode view = (ObjectNode) api.get(path + "/status");
+    String clusterPath = ApiClient.path("clusters", cluster);
+    ObjectNode view = (ObjectNode) api.get(clusterPath + "/status");
     ArrayNode warnings = view.putArray("warnings");
     Function<String, JsonNode> details =
         resource -> {
@@ -44,15 +44,15 @@ final class ShowCommand extends ViewCommand {
             return JsonTrees.object();
           }
         };
-    JsonNode readiness = details.apply(path + "/readiness");
+    JsonNode readiness = details.apply(clusterPath + "/readiness");
     ReadinessCommand.withVerdict(view, readiness).set("wal_removal", readiness.get("wal_removal"));
-    addToNodes(view, details.apply(path).path("nodes"), "name", List.of("host", "port"));
+    addToNodes(view, details.apply(clusterPath).path("nodes"), "name", List.of("host", "port"));
     addToNodes(
         view,
-        details.apply(path + "/versions").path("items"),
+        details.apply(clusterPath + "/versions").path("items"),
         "node",
         List.of("version", "pending_restart"));
-    view.set("job", currentJob(details.apply(path + "/jobs").path("items")));
+    view.set("job", currentJob(details.apply(clusterPath + "/jobs").path("items")));
     return view.set(
         "scheduled_switchover",
         SwitchoverCommand.findScheduled(details.apply("/scheduled-switchovers"), cluster)
@@ -101,13 +101,13 @@ final class ShowCommand extends ViewCommand {
 
   @Override
   String render(JsonNode view) {
-    Table nodes =
+    Table nodeTable =
         new Table("NODE", "ADDRESS", "REGION", "STATE", "SYNC", "TL", "LSN", "LAG", "VERSION");
     StringBuilder notes = new StringBuilder();
     for (JsonNode node : view.path("nodes")) {
-      String name = text(node, "name");
-      nodes.add(
-          name,
+      String nodeName = text(node, "name");
+      nodeTable.add(
+          nodeName,
           node.has("host") ? text(node, "host") + ":" + node.path("port").asInt(5432) : "",
           text(node, "region"),
           label(node, "state"),
@@ -117,13 +117,13 @@ final class ShowCommand extends ViewCommand {
           size(node, "lag_bytes"),
           text(node, "version"));
       if (!Set.of("PRIMARY", "STREAMING").contains(text(node, "state"))) {
-        notes.append(optionalLine(name + ": ", text(node, "detail")));
+        notes.append(optionalLine(nodeName + ": ", text(node, "detail")));
       }
       notes.append(
           optionalLine(
-              name + " has a pending restart for ",
+              nodeName + " has a pending restart for ",
               String.join(", ", node.path("pending_restart").findValuesAsText("name"))));
-      notes.append(optionalLine(name + " has a simulated fault: ", text(node, "simulated")));
+      notes.append(optionalLine(nodeName + " has a simulated fault: ", text(node, "simulated")));
     }
     notes.append(
         optionalLine(
@@ -151,7 +151,7 @@ final class ShowCommand extends ViewCommand {
     }
     return summary
         + "\n\n"
-        + nodes
+        + nodeTable
         + optionalLine("", notes.toString())
         + formatLines("\n", view.path("nodes"), LagView::formatDetails)
         + optionalLine("", LagView.formatWalRemoval(view));

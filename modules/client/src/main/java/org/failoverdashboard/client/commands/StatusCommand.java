@@ -35,11 +35,12 @@ final class StatusCommand extends ViewCommand {
   @Override
   String render(JsonNode view) {
     Table table = new Table("CHECK", "STATUS", "DETAILS");
-    for (JsonNode item : view.path("checks")) {
+    for (JsonNode check : view.path("checks")) {
       table.add(
-          text(item, "name"),
-          text(item, "status"),
-          item.path("data")
+          text(check, "name"),
+          text(check, "status"),
+          check
+              .path("data")
               .propertyStream()
               .map(entry -> entry.getKey() + ": " + entry.getValue().asText())
               .collect(Collectors.joining(", ")));

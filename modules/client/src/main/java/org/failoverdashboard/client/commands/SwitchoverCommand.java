@@ -70,14 +70,14 @@ final class SwitchoverCommand extends OperationCommand {
       throw ClientException.usage("A scheduled switchover cannot use --allow-slot-loss.");
     }
     if (cancel) {
-      return cancel(session);
+      return cancelScheduled(session);
     }
     scheduledAt =
         at == null ? null : TimeArguments.parseFutureTime("--at", at, session.time().now());
     return super.run(session);
   }
 
-  private ExitStatus cancel(ClientSession session) {
+  private ExitStatus cancelScheduled(ClientSession session) {
     if (at != null || target != null) {
       throw ClientException.usage("--cancel cannot be combined with --at or --target.");
     }

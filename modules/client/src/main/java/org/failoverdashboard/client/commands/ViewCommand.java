@@ -43,12 +43,12 @@ abstract class ViewCommand extends ClientCommand {
       session.printResult(view, render(view));
       return status(view);
     }
-    refresh(session, view);
+    redrawView(session, view);
     // The JVM ignores SIGPIPE, so a closed pipe shows only as a stream error.
     while (!session.terminal().out().checkError()) {
       session.sleep(interval);
       try {
-        refresh(session, fetch(session.api()));
+        redrawView(session, fetch(session.api()));
       } catch (ApiException e) {
         if (!e.isTransient()) {
           throw e;
@@ -59,7 +59,7 @@ abstract class ViewCommand extends ClientCommand {
     return ExitStatus.OK;
   }
 
-  private void refresh(ClientSession session, JsonNode view) {
+  private void redrawView(ClientSession session, JsonNode view) {
     Terminal terminal = session.terminal();
     if (session.json()) {
       terminal.print(view.toString());

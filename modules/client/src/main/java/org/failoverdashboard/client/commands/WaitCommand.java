@@ -44,14 +44,14 @@ final class WaitCommand extends ClientCommand {
   /** Returns empty if the resource does not exist. */
   private Optional<ExitStatus> follow(
       ClientSession session, String path, Function<JsonNode, Progress> reader) {
-    JsonNode current = session.api().find(path).orElse(null);
-    if (current == null) {
+    JsonNode resource = session.api().find(path).orElse(null);
+    if (resource == null) {
       return Optional.empty();
     }
-    Progress progress = reader.apply(current);
+    Progress progress = reader.apply(resource);
     if (progress.needsUser() && !follower.noWait) {
       session.printMessage(progress.summary());
     }
-    return Optional.of(follower.follow(session, current, reader, _ -> false));
+    return Optional.of(follower.follow(session, resource, reader, _ -> false));
   }
 }

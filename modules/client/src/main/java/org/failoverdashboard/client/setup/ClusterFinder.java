@@ -33,7 +33,7 @@ final class ClusterFinder {
   private final OperatorSsh ssh;
   private final SetupOptions options;
   private final JsonNode registeredClusters;
-  private final Map<HostPort, HostReport> reports = new HashMap<>();
+  private final Map<HostPort, HostReport> reportsByAddress = new HashMap<>();
 
   ClusterFinder(OperatorSsh ssh, SetupOptions options, JsonNode inventory) {
     this.ssh = ssh;
@@ -55,26 +55,26 @@ final class ClusterFinder {
     }
     registeredCluster =
         findByAddress(
-            discover("node", start).stream()
+            discoverMembers("node", start).stream()
                 .flatMap(it -> Stream.of(it.address(), it.replicationAddress()))
                 .toList());
     if (registeredCluster.isEmpty()) {
-      String name = newName.get();
-      if (findByName(name).isPresent()) {
+      String clusterName = newName.get();
+      if (findByName(clusterName).isPresent()) {
         throw ClientException.usage(
             "Another cluster is already named %1$s. Choose another name, or add an empty host with --standby-of %1$s."
-                .formatted(name));
+                .formatted(clusterName));
       }
-      return layout(name, MissingNode.getInstance(), discover(name, start));
+      return layout(clusterName, MissingNode.getInstance(), discoverMembers(clusterName, start));
     }
-    String name = registeredCluster.get().path("name").asText();
+    String clusterName = registeredCluster.get().path("name").asText();
     List<Member> members = inventoryMembers(registeredCluster.get(), null);
-    Optional<String> identity = inspect(start).server().map(ServerFacts::startedAt);
+    Optional<String> startTime = inspect(start).server().map(ServerFacts::startedAt);
     if (members.stream()
-        .noneMatch(it -> it.report().server().map(ServerFacts::startedAt).equals(identity))) {
-      members.add(member(unusedNodeName(name, start, members), start, start, false));
+        .noneMatch(it -> it.report().server().map(ServerFacts::startedAt).equals(startTime))) {
+      members.add(member(unusedNodeName(clusterName, start, members), start, start, false));
     }
-    return layout(name, registeredCluster.get(), members);
+    return layout(clusterName, registeredCluster.get(), members);
   }
 
   private ClusterLayout withNewStandby(String name, HostPort address, Optional<JsonNode> owner) {
@@ -133,8 +133,8 @@ final class ClusterFinder {
     return members;
   }
 
-  private List<Member> discover(String name, HostPort start) {
-    ServerFacts first =
+  private List<Member> discoverMembers(String name, HostPort start) {
+    ServerFacts startServer =
         inspect(start)
             .server()
             .orElseThrow(() ->
@@ -157,8 +157,8 @@ final class ClusterFinder {
                 options.addresses,
                 true),
             start,
-            first,
-            this::query);
+            startServer,
+            this::queryServer);
     if (!discovered.complete()) {
       throw ClientException.failed(
           discovered.notes().stream()
@@ -183,7 +183,7 @@ final class ClusterFinder {
     return members;
   }
 
-  private TopologyWalker.Answer query(HostPort address) {
+  private TopologyWalker.Answer queryServer(HostPort address) {
     try {
       return inspect(address)
           .server()
@@ -252,7 +252,7 @@ final class ClusterFinder {
   }
 
   private HostReport inspect(HostPort address) {
-    return reports.computeIfAbsent(
+    return reportsByAddress.computeIfAbsent(
         address,
         _ ->
             new HostReport(

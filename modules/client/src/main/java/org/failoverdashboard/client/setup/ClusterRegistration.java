@@ -110,7 +110,7 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
    * Waits until the running standbys are seen to stream. If they do not, the next step says why.
    */
   void awaitMonitoring() {
-    long expected =
+    long expectedStandbys =
         cluster.members().stream()
             .filter(it -> it.report().server().filter(ServerFacts::inRecovery).isPresent())
             .count();
@@ -121,7 +121,7 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
                 && Collections.frequency(
                         session.api().get(path("status")).path("nodes").findValuesAsText("state"),
                         "STREAMING")
-                    >= expected);
+                    >= expectedStandbys);
   }
 
   private void retry(Runnable request) {

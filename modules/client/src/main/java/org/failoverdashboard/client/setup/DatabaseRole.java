@@ -24,10 +24,10 @@ import org.failoverdashboard.common.secrets.Sha256;
 record DatabaseRole(String name, String passwordHash, boolean superuser, boolean createdBySetup) {
   private static final Pattern SCRAM_PATTERN =
       Pattern.compile("SCRAM-SHA-256\\$(\\d{1,7}):([^$]+)\\$.+");
-  private static final int ITERATIONS = 4_096;
+  private static final int SCRAM_ITERATIONS = 4_096;
 
   static DatabaseRole create(String name, String password, byte[] salt) {
-    return new DatabaseRole(name, scram(password, salt, ITERATIONS), false, true);
+    return new DatabaseRole(name, scramHash(password, salt, SCRAM_ITERATIONS), false, true);
   }
 
   String authenticationMethod() {
@@ -38,14 +38,14 @@ record DatabaseRole(String name, String passwordHash, boolean superuser, boolean
     Matcher scramMatcher = SCRAM_PATTERN.matcher(passwordHash);
     return passwordHash.equals(
         scramMatcher.matches()
-            ? scram(
+            ? scramHash(
                 password,
                 Base64.getDecoder().decode(scramMatcher.group(2)),
                 Integer.parseInt(scramMatcher.group(1)))
-            : md5(password));
+            : md5Hash(password));
   }
 
-  private String md5(String password) {
+  private String md5Hash(String password) {
     try {
       return "md5"
           + HexFormat.of()
@@ -57,7 +57,7 @@ record DatabaseRole(String name, String passwordHash, boolean superuser, boolean
   }
 
   /** RFC 5802, section 3, in the format of RFC 5803. */
-  private static String scram(String password, byte[] salt, int iterations) {
+  private static String scramHash(String password, byte[] salt, int iterations) {
     try {
       char[] normalized = Normalizer.normalize(password, Normalizer.Form.NFKC).toCharArray();
       byte[] saltedPassword =

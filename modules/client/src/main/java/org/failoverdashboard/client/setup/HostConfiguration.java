@@ -70,7 +70,7 @@ record HostConfiguration(
         member.report().number("version") >= FIRST_VERSION_WITH_SLOT_SYNC
             ? "replication,postgres"
             : "replication";
-    boolean tls = member.report().value("ssl").equals("on");
+    boolean tlsEnabled = member.report().value("ssl").equals("on");
     List<Rule> rules = new ArrayList<>();
     rules.add(new Rule(accounts.monitoring, database, dashboardAddresses));
     rules.add(new Rule(accounts.rewind, database, nodeAddresses));
@@ -79,7 +79,7 @@ record HostConfiguration(
     return sortedLines(
         rules.stream()
             .filter(rule -> rule.account().role().createdBySetup() == createdBySetup)
-            .flatMap(rule -> rule.hbaLines(tls)));
+            .flatMap(rule -> rule.hbaLines(tlsEnabled)));
   }
 
   private record Rule(Account account, String database, List<String> addresses) {
@@ -87,9 +87,9 @@ record HostConfiguration(
       String type =
           serverHasTls && !"disable".equals(account.tls().get("sslmode")) ? "hostssl" : "host";
       String user = NodeSetupScript.inFile(account.role().name());
-      String method = account.role().authenticationMethod();
+      String authMethod = account.role().authenticationMethod();
       return addresses.stream()
-          .map(address -> String.join(" ", type, database, user, toCidr(address), method));
+          .map(address -> String.join(" ", type, database, user, toCidr(address), authMethod));
     }
   }
 
@@ -114,7 +114,7 @@ record HostConfiguration(
       String password = account.password();
       if (password != null) {
         String credentials = escape(account.role().name(), ":") + ":" + escape(password, ":");
-        peers().forEach(peer -> lines.add(peer + ":*:" + credentials));
+        peerAddresses().forEach(peer -> lines.add(peer + ":*:" + credentials));
       }
     }
     return sortedLines(lines.stream());
@@ -124,7 +124,7 @@ record HostConfiguration(
     return new ShellScript()
         .set("REPLICATION", connectionString(accounts.replicationAccounts.getFirst()))
         .set("REWIND", connectionString(accounts.rewind) + " dbname=" + cluster.database())
-        .set("PEERS", peers().collect(Collectors.joining(" ")))
+        .set("PEERS", peerAddresses().collect(Collectors.joining(" ")))
         .set("DASHBOARD_ADDRESSES", String.join(" ", dashboardAddresses))
         .assignments();
   }
@@ -137,7 +137,7 @@ record HostConfiguration(
         .collect(Collectors.joining(" "));
   }
 
-  private Stream<String> peers() {
+  private Stream<String> peerAddresses() {
     return cluster.members().stream().map(it -> it.replicationAddress().toString()).sorted();
   }
 

@@ -12,7 +12,7 @@ import org.failoverdashboard.regions.api.postgres.ServerFacts;
 
 /** The output of inspect.sh for one host. It contains passwords, so it is never printed. */
 final class HostReport {
-  private static final Pattern PASSWORD_LINE =
+  private static final Pattern PASSWORD_LINE_PATTERN =
       Pattern.compile("(?:(?:[^:\\\\]|\\\\.)*+:){4}((?:[^:\\\\]|\\\\.)*+).*");
 
   private final List<String> lines;
@@ -83,7 +83,7 @@ final class HostReport {
     return Stream.concat(
         connection("primary_conninfo").flatMap(it -> it.value("password")).stream(),
         values("password_line").stream()
-            .map(PASSWORD_LINE::matcher)
+            .map(PASSWORD_LINE_PATTERN::matcher)
             .filter(Matcher::matches)
             .map(line -> line.group(1).replaceAll("\\\\(.)", "$1")));
   }

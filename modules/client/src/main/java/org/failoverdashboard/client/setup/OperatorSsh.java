@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * on standard input and output.
  */
 final class OperatorSsh {
-  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(3);
   private static final int SSH_ERROR_EXIT_CODE = 255;
   private static final int MAX_OUTPUT_BYTES = 4_000_000;
 
@@ -31,7 +31,7 @@ final class OperatorSsh {
 
   private final List<String> command = new ArrayList<>(List.of("ssh", "-T"));
   private final boolean interactive;
-  private final Map<String, String> aliases = new HashMap<>();
+  private final Map<String, String> aliasesByHost = new HashMap<>();
   private final Map<String, String> sudoPasswords = new HashMap<>();
 
   OperatorSsh(@Nullable String user, List<String> options, boolean interactive) {
@@ -50,7 +50,7 @@ final class OperatorSsh {
   /** Returns the real name of a host, which may be an alias in the SSH configuration. */
   String resolveAlias(String alias) {
     String host = readSshSetting(alias, "hostname");
-    aliases.put(host, alias);
+    aliasesByHost.put(host, alias);
     return host;
   }
 
@@ -59,7 +59,7 @@ final class OperatorSsh {
   }
 
   private String readSshSetting(String host, String keyword) {
-    Exit exit = execute(host, "", "-G", "--", aliases.getOrDefault(host, host));
+    Exit exit = execute(host, "", "-G", "--", aliasesByHost.getOrDefault(host, host));
     return exit.output()
         .lines()
         .filter(line -> line.startsWith(keyword + " "))
@@ -71,16 +71,16 @@ final class OperatorSsh {
   /** Returns the script's standard output. */
   String run(String host, String script, String argument) {
     String password = sudoPasswords.get(host);
-    String sudo = password == null ? "sudo -n" : "sudo -k -S -p \"\"";
+    String sudoCommand = password == null ? "sudo -n" : "sudo -k -S -p \"\"";
     String remoteCommand =
         "sh -c '[ $(id -u) = 0 ] || exec env LC_ALL=C %1$s bash -s -- %2$s; exec bash -s -- %2$s'"
-            .formatted(sudo, argument);
+            .formatted(sudoCommand, argument);
     Exit exit =
         execute(
             host,
             password == null ? script : password + "\n" + script,
             "--",
-            aliases.getOrDefault(host, host),
+            aliasesByHost.getOrDefault(host, host),
             remoteCommand);
     if (exit.code() == 0) {
       return exit.output();
@@ -119,14 +119,14 @@ final class OperatorSsh {
           new ProcessBuilder(Stream.concat(command.stream(), Stream.of(arguments)).toList())
               .start();
       try {
-        Future<String> output = read(process.getInputStream());
-        Future<String> errors = read(process.getErrorStream());
-        Thread.ofPlatform().daemon().start(() -> send(process, input));
-        if (!process.waitFor(TIMEOUT)) {
+        Future<String> stdout = readAsync(process.getInputStream());
+        Future<String> stderr = readAsync(process.getErrorStream());
+        Thread.ofPlatform().daemon().start(() -> sendInput(process, input));
+        if (!process.waitFor(COMMAND_TIMEOUT)) {
           throw ClientException.failed(
               host + " did not finish within 3 minutes. Check its load and its disks.");
         }
-        return new Exit(process.exitValue(), output.get(), errors.get().replace("\r", "").strip());
+        return new Exit(process.exitValue(), stdout.get(), stderr.get().replace("\r", "").strip());
       } finally {
         process.destroy();
       }
@@ -139,14 +139,14 @@ final class OperatorSsh {
     }
   }
 
-  private static Future<String> read(InputStream stream) {
+  private static Future<String> readAsync(InputStream stream) {
     FutureTask<String> task =
         new FutureTask<>(() -> new String(stream.readNBytes(MAX_OUTPUT_BYTES), UTF_8));
     Thread.ofPlatform().daemon().start(task);
     return task;
   }
 
-  private static void send(Process process, String input) {
+  private static void sendInput(Process process, String input) {
     try (OutputStream stream = process.getOutputStream()) {
       stream.write(input.getBytes(UTF_8));
     } catch (IOException e) {

@@ -129,8 +129,7 @@ final class SetupAccounts {
     statements.add(
         Pattern.compile("(?m)^CREATE ROLE (\\w+) NOLOGIN;")
             .matcher(NodeSetupScript.ROLES_SQL)
-            .replaceAll(
-                role -> Matcher.quoteReplacement(createIfMissing(role.group(1), "NOLOGIN"))));
+            .replaceAll(role -> Matcher.quoteReplacement(createRoleSql(role.group(1), "NOLOGIN"))));
     statements.add(
         "GRANT failover_act TO %1$s;\nALTER ROLE %1$s REPLICATION;"
             .formatted(quoteIdentifier(name)));
@@ -171,7 +170,7 @@ final class SetupAccounts {
     }
     String password = HexFormat.of().formatHex(randomBytes());
     DatabaseRole role = DatabaseRole.create(name, password, randomBytes());
-    statements.add(createIfMissing(name, "LOGIN " + attributes));
+    statements.add(createRoleSql(name, "LOGIN " + attributes));
     statements.add(
         "ALTER ROLE %1$s PASSWORD '%2$s';\nCOMMENT ON ROLE %1$s IS 'Created by failover setup';"
             .formatted(quoteIdentifier(name), role.passwordHash()));
@@ -197,7 +196,7 @@ final class SetupAccounts {
     return values;
   }
 
-  private static String createIfMissing(String name, String attributes) {
+  private static String createRoleSql(String name, String attributes) {
     return "SELECT 'CREATE ROLE \"%1$s\" %2$s' WHERE to_regrole('%1$s') IS NULL \\gexec"
         .formatted(name, attributes);
   }

@@ -127,10 +127,10 @@ public final class SetupOptions {
     }
     for (String address : dashboardAddresses) {
       try {
-        String[] parts = address.split("/", 2);
-        int bits = InetAddress.ofLiteral(parts[0]).getAddress().length * Byte.SIZE;
+        String[] cidrParts = address.split("/", 2);
+        int addressBits = InetAddress.ofLiteral(cidrParts[0]).getAddress().length * Byte.SIZE;
         if (!address.matches("[0-9a-fA-F:.]+(/\\d+)?")
-            || (parts.length > 1 && Integer.parseInt(parts[1]) > bits)) {
+            || (cidrParts.length > 1 && Integer.parseInt(cidrParts[1]) > addressBits)) {
           throw new IllegalArgumentException(address);
         }
       } catch (IllegalArgumentException e) {

@@ -72,7 +72,7 @@ public final class SetupPlanner {
   public SetupPlan plan(SetupPlan.Jobs jobs) {
     SetupAccounts accounts = new SetupAccounts(cluster, options.user, options.passwords());
     warnings.addAll(accounts.warnings);
-    Map<String, String> regions =
+    Map<String, String> regionsByNode =
         questions.askRegions(
             cluster, api.get("/inventory").path("regions").findValuesAsText("code"));
     Durability durability = questions.askDurability(cluster);
@@ -84,25 +84,25 @@ public final class SetupPlanner {
     if (!cluster.newMembers().isEmpty()) {
       addStep(
           "Monitor " + formatNames(cluster.newMembers()),
-          () -> registration.addNodes(accounts.monitoring, regions));
+          () -> registration.addNodes(accounts.monitoring, regionsByNode));
     }
     boolean firstSetup = registration.hostAccess(cluster.primary()).isEmpty();
     planHostAccess();
     planPolicy(durability, firstSetup);
     planJobs(jobs);
     planSynchronousReplication(durability);
-    Table nodes = new Table("NODE", "ROLE", "ADDRESS", "REGION");
+    Table nodeTable = new Table("NODE", "ROLE", "ADDRESS", "REGION");
     for (Member member : cluster.members()) {
       String role = member.equals(cluster.primary()) ? "primary" : "standby";
-      nodes.add(
+      nodeTable.add(
           member.name(),
           role,
           member.address().toString(),
-          regions.getOrDefault(member.name(), ""));
+          regionsByNode.getOrDefault(member.name(), ""));
     }
     return new SetupPlan(
         cluster.name(),
-        nodes.toString(),
+        nodeTable.toString(),
         steps,
         warnings.stream().distinct().toList(),
         scripts,
@@ -156,15 +156,15 @@ public final class SetupPlanner {
     Map<Member, JsonNode> changedAccess = new LinkedHashMap<>();
     for (Member member : cluster.reachableMembers()) {
       // The API client reads every integer as a BigInteger.
-      ObjectNode access =
+      ObjectNode hostAccess =
           JsonTrees.object()
               .put("user", member.report().value("owner"))
               .put("port", BigInteger.valueOf(ssh.port(member.address().host())));
       member.report().values("host_key").stream()
           .sorted()
-          .forEach(access.putArray("host_keys")::add);
-      if (registration.hostAccess(member).filter(access::equals).isEmpty()) {
-        changedAccess.put(member, access);
+          .forEach(hostAccess.putArray("host_keys")::add);
+      if (registration.hostAccess(member).filter(hostAccess::equals).isEmpty()) {
+        changedAccess.put(member, hostAccess);
       }
     }
     if (!changedAccess.isEmpty()) {
@@ -176,27 +176,27 @@ public final class SetupPlanner {
 
   /** A run that only repairs a host keeps what a user has changed in the policy since. */
   private void planPolicy(Durability durability, boolean firstSetup) {
-    JsonNode current = cluster.inventory().path("policy");
+    JsonNode currentPolicy = cluster.inventory().path("policy");
     boolean choosesProtection = firstSetup || durability != Durability.KEEP;
     ObjectNode policy = JsonTrees.object();
     List<String> details = new ArrayList<>();
-    boolean wasAutomatic = current.path("automatic_failover").asBoolean();
-    boolean automatic =
+    boolean wasAutomatic = currentPolicy.path("automatic_failover").asBoolean();
+    boolean automaticFailover =
         options.automatic == null
             ? wasAutomatic || choosesProtection
             : options.automatic == OnOff.ON;
-    if (automatic != wasAutomatic) {
-      policy.put("automatic_failover", automatic);
-      details.add("Turn automatic failover " + (automatic ? "on" : "off"));
-    } else if (!automatic) {
+    if (automaticFailover != wasAutomatic) {
+      policy.put("automatic_failover", automaticFailover);
+      details.add("Turn automatic failover " + (automaticFailover ? "on" : "off"));
+    } else if (!automaticFailover) {
       warnings.add("Automatic failover stays off. Turn it on with --automatic on.");
     }
-    if (choosesProtection && current.path("wal_retention_bytes").asLong() == 0) {
-      long retention = walRetention();
-      policy.put("wal_retention_bytes", retention);
-      details.add("Retain " + UnitFormat.bytes(retention) + " of WAL on each node");
+    if (choosesProtection && currentPolicy.path("wal_retention_bytes").asLong() == 0) {
+      long retentionBytes = walRetention();
+      policy.put("wal_retention_bytes", retentionBytes);
+      details.add("Retain " + UnitFormat.bytes(retentionBytes) + " of WAL on each node");
     }
-    long currentMaxLoss = current.path("max_loss_bytes").asLong();
+    long currentMaxLoss = currentPolicy.path("max_loss_bytes").asLong();
     long desiredMaxLoss =
         Objects.requireNonNullElse(
             options.maxLossBytes, currentMaxLoss > 0 ? currentMaxLoss : DEFAULT_MAX_LOSS_BYTES);
@@ -259,7 +259,7 @@ public final class SetupPlanner {
 
   private void planSynchronousReplication(Durability durability) {
     JsonNode policy = cluster.inventory().path("policy");
-    String current = policy.path("synchronous_goal").asText("none");
+    String currentGoal = policy.path("synchronous_goal").asText("none");
     if (durability == Durability.KEEP) {
       return;
     }
@@ -268,7 +268,7 @@ public final class SetupPlanner {
           "The primary has your own synchronous_standby_names. Use --durability keep, or reset that setting on every node.");
     }
     if (durability == Durability.ASYNC) {
-      if (!current.equals("none")) {
+      if (!currentGoal.equals("none")) {
         throw ClientException.refused(
             "Synchronous replication is on. Turn it off first, with 'failover add "
                 + cluster.primary().address()
@@ -282,7 +282,7 @@ public final class SetupPlanner {
     }
     String goal = durability.name().toLowerCase(Locale.ROOT);
     NoStandbyAction requestedAction = options.onNoStandby;
-    if (goal.equals(current)
+    if (goal.equals(currentGoal)
         && (requestedAction == null
             || requestedAction.word().equals(policy.path("on_no_standby").asText()))) {
       return;

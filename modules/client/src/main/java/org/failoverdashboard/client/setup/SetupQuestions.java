@@ -31,8 +31,8 @@ record SetupQuestions(SetupOptions options, Terminal terminal) {
   /** Returns the region of every node, by node name. */
   Map<String, String> askRegions(ClusterLayout cluster, List<String> knownRegions) {
     Map<String, String> unusedOptions = new TreeMap<>(options.regions);
-    Map<String, String> regions = new HashMap<>();
-    cluster.members().forEach(member -> keys(member).forEach(unusedOptions::remove));
+    Map<String, String> regionsByNode = new HashMap<>();
+    cluster.members().forEach(member -> lookupKeys(member).forEach(unusedOptions::remove));
     if (!unusedOptions.isEmpty()) {
       throw ClientException.usage(
           "--regions names %s, but the hosts are %s. A standby is found only while it streams."
@@ -44,11 +44,11 @@ record SetupQuestions(SetupOptions options, Terminal terminal) {
     }
     for (Member member : cluster.members()) {
       String optionValue =
-          keys(member)
+          lookupKeys(member)
               .flatMap(key -> Stream.ofNullable(options.regions.get(key)))
               .findFirst()
               .orElse(options.region);
-      regions.put(
+      regionsByNode.put(
           member.name(),
           cluster.inventoryEntry(member).has("region")
               ? cluster.inventoryEntry(member).path("region").asText()
@@ -59,10 +59,10 @@ record SetupQuestions(SetupOptions options, Terminal terminal) {
                   code -> knownRegions.contains(code) || CloudRegions.of(code).isPresent(),
                   "Use a cloud region such as eu-central-1, or create the region under Inventory."));
     }
-    return regions;
+    return regionsByNode;
   }
 
-  private static Stream<String> keys(Member member) {
+  private static Stream<String> lookupKeys(Member member) {
     return Stream.of(member.name(), member.address().toString(), member.address().host());
   }
 
@@ -77,7 +77,7 @@ record SetupQuestions(SetupOptions options, Terminal terminal) {
       return Durability.KEEP;
     }
     return Durability.valueOf(
-        choose(
+        askChoice(
             """
               region  Commits wait for a standby in another region, and survive the loss of a region.
               node    Commits wait for any standby, and survive the loss of a host.
@@ -90,7 +90,7 @@ record SetupQuestions(SetupOptions options, Terminal terminal) {
 
   NoStandbyAction askNoStandbyAction() {
     return NoStandbyAction.valueOf(
-        choose(
+        askChoice(
             "Should commits block or continue while the only standby is down",
             "--on-no-standby",
             "block|continue"));
@@ -99,14 +99,14 @@ record SetupQuestions(SetupOptions options, Terminal terminal) {
   boolean askRestart() {
     return options.restart != null
         ? options.restart == OnOff.ON
-        : choose(
+        : askChoice(
                 "pg_rewind needs wal_log_hints, and that needs a restart of each server. Without it, a failed primary is copied in full.\nRestart now, interrupting writes briefly",
                 "--restart on or --restart off",
                 "y|n")
             .equals("Y");
   }
 
-  private String choose(String question, String option, String choices) {
+  private String askChoice(String question, String option, String choices) {
     return ask(
             null,
             question + " [" + choices.replace('|', '/') + "]: ",

@@ -45,7 +45,7 @@ class SetupAccountsTest {
   }
 
   @Test
-  void replacesALostPasswordOfItsOwnRoleWithoutSendingIt() {
+  void resetsLostPasswordOfManagedRoleWithoutSendingPlaintext() {
     SetupAccounts accounts = accounts(List.of(), role("failover_rewind", "lost", true));
 
     assertThat(accounts.sql())
@@ -54,7 +54,7 @@ class SetupAccountsTest {
   }
 
   @Test
-  void findsAnEscapedMd5PasswordAmongOutdatedOnes() {
+  void findsEscapedPasswordMatchingMd5HashAmongOutdatedPasswords() {
     SetupAccounts accounts =
         accounts(
             List.of(),
@@ -69,7 +69,7 @@ class SetupAccountsTest {
   }
 
   @Test
-  void createsItsOwnReplicationRoleIfNoPasswordIsKnown() {
+  void createsDedicatedReplicationRoleIfNoPasswordIsKnown() {
     SetupAccounts accounts =
         accounts(
             List.of(),
@@ -84,7 +84,7 @@ class SetupAccountsTest {
   }
 
   @Test
-  void needsASuperuserBeforeVersion15() {
+  void setupRequiresSuperuserBeforePostgres15() {
     assertThatThrownBy(() -> accounts(List.of(), "version\t14"))
         .hasMessageContaining("needs a superuser");
   }

@@ -35,7 +35,7 @@ public record DomainEvent(
     Map<String, Object> payload,
     @JsonIgnore @Nullable UUID request) {
 
-  private static final String CLUSTER = "cluster:";
+  private static final String CLUSTER_PREFIX = "cluster:";
   private static final String VIEW_PREFIX = "view:";
 
   public DomainEvent {
@@ -77,19 +77,19 @@ public record DomainEvent(
    * event.
    */
   public @Nullable UUID cause() {
-    UUID cause = operationId() == null ? incident : operationId();
-    return id.equals(cause) ? null : cause;
+    UUID causeId = operationId() == null ? incident : operationId();
+    return id.equals(causeId) ? null : causeId;
   }
 
   private @Nullable UUID operationId() {
     boolean hasOperation = type.startsWith("operation.") || type.equals("incident.ordered");
-    return hasOperation && payload.get("operation") instanceof String operation
-        ? UUID.fromString(operation)
+    return hasOperation && payload.get("operation") instanceof String operationIdText
+        ? UUID.fromString(operationIdText)
         : null;
   }
 
   public static String clusterStream(String clusterName) {
-    return CLUSTER + clusterName;
+    return CLUSTER_PREFIX + clusterName;
   }
 
   /**
@@ -107,7 +107,7 @@ public record DomainEvent(
 
   /** Returns the name of a stream's cluster, if any. */
   public static Optional<String> clusterOf(String stream) {
-    return Stream.of(CLUSTER, VIEW_PREFIX)
+    return Stream.of(CLUSTER_PREFIX, VIEW_PREFIX)
         .filter(stream::startsWith)
         .findFirst()
         .map(kind -> stream.substring(kind.length()));

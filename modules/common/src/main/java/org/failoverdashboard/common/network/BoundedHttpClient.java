@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * headers; here it also covers the body, and ends in an {@link HttpTimeoutException}.
  */
 public final class BoundedHttpClient implements AutoCloseable {
-  private static final int DEFAULT_MAX_BYTES = 64 << 20;
+  private static final int DEFAULT_MAX_BODY_BYTES = 64 << 20;
 
   private final HttpClient client;
 
@@ -54,7 +54,7 @@ public final class BoundedHttpClient implements AutoCloseable {
 
   /** Reads a text response of at most 64 MiB. */
   public HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
-    return send(request, DEFAULT_MAX_BYTES);
+    return send(request, DEFAULT_MAX_BODY_BYTES);
   }
 
   public HttpResponse<String> send(HttpRequest request, int maxBytes)

@@ -38,13 +38,13 @@ public record CidrRange(InetAddress begin, int bits) {
 
   public boolean contains(InetAddress address) {
     byte[] networkBytes = begin.getAddress();
-    byte[] other = address.getAddress();
-    if (networkBytes.length != other.length) {
+    byte[] addressBytes = address.getAddress();
+    if (networkBytes.length != addressBytes.length) {
       return false;
     }
-    for (int bit = 0; bit < bits; bit++) {
-      int mask = 0x80 >> (bit % 8);
-      if ((networkBytes[bit / 8] & mask) != (other[bit / 8] & mask)) {
+    for (int bitIndex = 0; bitIndex < bits; bitIndex++) {
+      int mask = 0x80 >> (bitIndex % 8);
+      if ((networkBytes[bitIndex / 8] & mask) != (addressBytes[bitIndex / 8] & mask)) {
         return false;
       }
     }

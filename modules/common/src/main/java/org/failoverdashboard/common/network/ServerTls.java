@@ -52,18 +52,18 @@ public record ServerTls(Mode mode, Optional<Path> authorities) {
    */
   public static ServerTls of(String prefix, Optional<String> mode, Optional<String> caFile) {
     String modeName = mode.map(text -> text.strip().toLowerCase(Locale.ROOT)).orElse("prefer");
-    Optional<Path> file = caFile.map(String::strip).filter(text -> !text.isEmpty()).map(Path::of);
+    Optional<Path> caPath = caFile.map(String::strip).filter(text -> !text.isEmpty()).map(Path::of);
     Mode parsedMode =
         Arrays.stream(Mode.values())
             .filter(candidate -> candidate.modeName.equals(modeName))
             .findFirst()
             .orElseThrow(() -> new IllegalArgumentException(unknownModeMessage(prefix, modeName)));
-    if (file.isPresent() && !parsedMode.verifiesCertificate()) {
+    if (caPath.isPresent() && !parsedMode.verifiesCertificate()) {
       throw new IllegalArgumentException(
           "%s_CA_FILE is set, but %s_TLS=%s does not verify certificates: set %s_TLS to verify-full"
               .formatted(prefix, prefix, modeName, prefix));
     }
-    return new ServerTls(parsedMode, file);
+    return new ServerTls(parsedMode, caPath);
   }
 
   private static String unknownModeMessage(String prefix, String modeName) {

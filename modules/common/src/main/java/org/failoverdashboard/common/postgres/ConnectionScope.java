@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConnectionScope {
   private static final System.Logger LOG = System.getLogger(ConnectionScope.class.getName());
-  private static final ScopedValue<ConnectionScope> CURRENT = ScopedValue.newInstance();
+  private static final ScopedValue<ConnectionScope> CURRENT_SCOPE = ScopedValue.newInstance();
 
   private final IdentityHashMap<DataSource, Connection> idleConnections = new IdentityHashMap<>();
 
@@ -27,11 +27,11 @@ public final class ConnectionScope {
 
   /** Wraps a pool so that it takes part in scopes. Outside a scope, it behaves as before. */
   public static DataSource wrap(DataSource pool) {
-    return proxy(
+    return createProxy(
         DataSource.class,
         (_, method, arguments) ->
-            CURRENT.isBound() && arguments == null && method.getName().equals("getConnection")
-                ? CURRENT.get().borrow(pool)
+            CURRENT_SCOPE.isBound() && arguments == null && method.getName().equals("getConnection")
+                ? CURRENT_SCOPE.get().borrow(pool)
                 : forward(pool, method, arguments));
   }
 
@@ -39,9 +39,9 @@ public final class ConnectionScope {
   public static void run(Runnable task) {
     ConnectionScope scope = new ConnectionScope();
     try {
-      ScopedValue.where(CURRENT, scope).run(task);
+      ScopedValue.where(CURRENT_SCOPE, scope).run(task);
     } finally {
-      scope.idleConnections.values().forEach(ConnectionScope::release);
+      scope.idleConnections.values().forEach(ConnectionScope::closeQuietly);
     }
   }
 
@@ -50,10 +50,10 @@ public final class ConnectionScope {
     if (connection == null || connection.isClosed()) {
       connection = pool.getConnection();
     }
-    return proxy(Connection.class, new Loan(pool, connection));
+    return createProxy(Connection.class, new Loan(pool, connection));
   }
 
-  private static void release(Connection connection) {
+  private static void closeQuietly(Connection connection) {
     try {
       connection.close();
     } catch (SQLException e) {
@@ -61,7 +61,7 @@ public final class ConnectionScope {
     }
   }
 
-  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+  private static <T> T createProxy(Class<T> type, InvocationHandler handler) {
     return type.cast(
         Proxy.newProxyInstance(
             ConnectionScope.class.getClassLoader(), new Class<?>[] {type}, handler));
@@ -79,8 +79,8 @@ public final class ConnectionScope {
   private final class Loan implements InvocationHandler {
     private final DataSource pool;
     private final Connection connection;
-    private boolean modified;
-    private boolean returned;
+    private boolean connectionModified;
+    private boolean connectionReturned;
 
     Loan(DataSource pool, Connection connection) {
       this.pool = pool;
@@ -92,13 +92,13 @@ public final class ConnectionScope {
         throws Throwable {
       if (!method.getName().equals("close")) {
         // This includes setAutoCommit, so the pool cleans up after every transaction.
-        modified |= method.getName().startsWith("set");
+        connectionModified |= method.getName().startsWith("set");
         return forward(connection, method, arguments);
       }
-      if (!returned) {
-        returned = true;
-        boolean inScope = CURRENT.isBound() && CURRENT.get() == ConnectionScope.this;
-        if (modified
+      if (!connectionReturned) {
+        connectionReturned = true;
+        boolean inScope = CURRENT_SCOPE.isBound() && CURRENT_SCOPE.get() == ConnectionScope.this;
+        if (connectionModified
             || !inScope
             || connection.isClosed()
             || idleConnections.putIfAbsent(pool, connection) != null) {

@@ -19,10 +19,10 @@ import org.failoverdashboard.common.network.HostPort;
  * <p>Invariant: messages and {@link #toString} never contain values, which may be passwords.
  */
 public final class ConnectionString {
-  private static final String HOST = "host";
-  private static final String HOST_ADDRESS = "hostaddr";
-  private static final String PORT = "port";
-  private static final String SERVICE = "service";
+  private static final String HOST_KEYWORD = "host";
+  private static final String HOSTADDR_KEYWORD = "hostaddr";
+  private static final String PORT_KEYWORD = "port";
+  private static final String SERVICE_KEYWORD = "service";
   private static final String TARGET_SESSION_ATTRS = "target_session_attrs";
 
   /** Values of {@code target_session_attrs} that reject a primary. */
@@ -31,26 +31,26 @@ public final class ConnectionString {
   /** The first character of a Unix socket directory or abstract socket name. */
   private static final Set<Character> SOCKET_PREFIXES = Set.of('/', '@');
 
-  private final Map<String, String> values;
+  private final Map<String, String> valuesByKeyword;
 
-  private ConnectionString(Map<String, String> values) {
-    this.values = values;
+  private ConnectionString(Map<String, String> valuesByKeyword) {
+    this.valuesByKeyword = valuesByKeyword;
   }
 
   /**
    * @throws IllegalArgumentException when libpq could not read it either
    */
   public static ConnectionString parse(String text) {
-    for (String prefix : List.of("postgresql://", "postgres://")) {
-      if (text.startsWith(prefix)) {
-        return new ConnectionString(new Uri(text, prefix.length()).read());
+    for (String uriPrefix : List.of("postgresql://", "postgres://")) {
+      if (text.startsWith(uriPrefix)) {
+        return new ConnectionString(new Uri(text, uriPrefix.length()).read());
       }
     }
     return new ConnectionString(new Pairs(text).read());
   }
 
   public Optional<String> value(String keyword) {
-    return Optional.ofNullable(values.get(keyword)).filter(value -> !value.isEmpty());
+    return Optional.ofNullable(valuesByKeyword.get(keyword)).filter(value -> !value.isEmpty());
   }
 
   /**
@@ -65,9 +65,9 @@ public final class ConnectionString {
   /** Returns the {@code host} and then the {@code hostaddr} entries, without Unix sockets. */
   public List<HostPort> addresses() {
     List<HostPort> addresses = new ArrayList<>();
-    String[] ports = values.getOrDefault(PORT, "").split(",", -1);
-    for (String keyword : List.of(HOST, HOST_ADDRESS)) {
-      String[] hosts = values.getOrDefault(keyword, "").split(",", -1);
+    String[] ports = valuesByKeyword.getOrDefault(PORT_KEYWORD, "").split(",", -1);
+    for (String keyword : List.of(HOST_KEYWORD, HOSTADDR_KEYWORD)) {
+      String[] hosts = valuesByKeyword.getOrDefault(keyword, "").split(",", -1);
       for (int i = 0; i < hosts.length; i++) {
         int port = parsePort(ports[Math.min(i, ports.length - 1)]);
         if (!hosts[i].isBlank() && !SOCKET_PREFIXES.contains(hosts[i].charAt(0)) && port > 0) {
@@ -98,15 +98,15 @@ public final class ConnectionString {
    * pqConnectOptions2}).
    */
   public ConnectionString withPrimary(HostPort primary) {
-    Map<String, String> updatedValues = new LinkedHashMap<>(values);
-    updatedValues.remove(HOST_ADDRESS);
-    updatedValues.put(HOST, primary.host());
-    updatedValues.put(PORT, Integer.toString(primary.port()));
-    if (STANDBY_SESSION_ATTRS.contains(values.getOrDefault(TARGET_SESSION_ATTRS, ""))) {
+    Map<String, String> updatedValues = new LinkedHashMap<>(valuesByKeyword);
+    updatedValues.remove(HOSTADDR_KEYWORD);
+    updatedValues.put(HOST_KEYWORD, primary.host());
+    updatedValues.put(PORT_KEYWORD, Integer.toString(primary.port()));
+    if (STANDBY_SESSION_ATTRS.contains(valuesByKeyword.getOrDefault(TARGET_SESSION_ATTRS, ""))) {
       updatedValues.remove(TARGET_SESSION_ATTRS);
     }
-    if (updatedValues.containsKey(SERVICE)) {
-      updatedValues.put(HOST_ADDRESS, "");
+    if (updatedValues.containsKey(SERVICE_KEYWORD)) {
+      updatedValues.put(HOSTADDR_KEYWORD, "");
       updatedValues.putIfAbsent(TARGET_SESSION_ATTRS, "any");
     }
     return new ConnectionString(updatedValues);
@@ -126,14 +126,14 @@ public final class ConnectionString {
 
   /** Returns a copy with the given {@code application_name}. */
   public ConnectionString withApplicationName(String applicationName) {
-    Map<String, String> updatedValues = new LinkedHashMap<>(values);
+    Map<String, String> updatedValues = new LinkedHashMap<>(valuesByKeyword);
     updatedValues.put("application_name", applicationName);
     return new ConnectionString(updatedValues);
   }
 
   /** Returns the keyword/value format. */
   public String format() {
-    return values.entrySet().stream()
+    return valuesByKeyword.entrySet().stream()
         .map(pair -> pair.getKey() + "='" + escape(pair.getValue()) + "'")
         .collect(Collectors.joining(" "));
   }
@@ -144,7 +144,7 @@ public final class ConnectionString {
 
   @Override
   public String toString() {
-    return "ConnectionString" + values.keySet();
+    return "ConnectionString" + valuesByKeyword.keySet();
   }
 
   private static IllegalArgumentException parseError(String reason, int position) {
@@ -164,19 +164,19 @@ public final class ConnectionString {
     }
 
     Map<String, String> read() {
-      Map<String, String> values = new LinkedHashMap<>();
+      Map<String, String> valuesByKeyword = new LinkedHashMap<>();
       skipWhitespace();
       while (position < text.length()) {
         String keyword = readKeyword();
         skipWhitespace();
-        values.put(
+        valuesByKeyword.put(
             keyword,
             position < text.length() && text.charAt(position) == '\''
                 ? readQuotedValue()
                 : readUnquotedValue());
         skipWhitespace();
       }
-      return values;
+      return valuesByKeyword;
     }
 
     private String readKeyword() {
@@ -239,7 +239,7 @@ public final class ConnectionString {
   /** Parses {@code postgresql://user:password@host:port,host:port/dbname?keyword=value&...}. */
   private static final class Uri {
     private final String text;
-    private final Map<String, String> values = new LinkedHashMap<>();
+    private final Map<String, String> valuesByKeyword = new LinkedHashMap<>();
     private int position;
 
     /**
@@ -254,25 +254,25 @@ public final class ConnectionString {
       readCredentials();
       readHosts();
       if (consume('/')) {
-        put("dbname", readUntil("?"));
+        putDecoded("dbname", readUntil("?"));
       }
       if (consume('?')) {
         while (position < text.length()) {
           readParameter();
         }
       }
-      return values;
+      return valuesByKeyword;
     }
 
     /** Credentials are present only if an {@code @} precedes the first slash. */
     private void readCredentials() {
-      int end = position + lengthUntil("@/");
-      if (end == text.length() || text.charAt(end) != '@') {
+      int credentialsEnd = position + lengthUntil("@/");
+      if (credentialsEnd == text.length() || text.charAt(credentialsEnd) != '@') {
         return;
       }
-      put("user", readUntil(":@"));
+      putDecoded("user", readUntil(":@"));
       if (consume(':')) {
-        put("password", readUntil("@"));
+        putDecoded("password", readUntil("@"));
       }
       position++;
     }
@@ -284,8 +284,8 @@ public final class ConnectionString {
         hosts.add(consume('[') ? readBracketedAddress() : readUntil(":/?,"));
         ports.add(consume(':') ? readUntil("/?,") : "");
       } while (consume(','));
-      put(HOST, String.join(",", hosts));
-      put(PORT, String.join(",", ports));
+      putDecoded(HOST_KEYWORD, String.join(",", hosts));
+      putDecoded(PORT_KEYWORD, String.join(",", ports));
     }
 
     /** Reads a bracketed IPv6 address. */
@@ -315,7 +315,7 @@ public final class ConnectionString {
       consume('&');
       // libpq accepts ssl=true for JDBC compatibility.
       boolean ssl = keyword.equals("ssl") && value.equals("true");
-      values.put(ssl ? "sslmode" : keyword, ssl ? "require" : percentDecode(value, start));
+      valuesByKeyword.put(ssl ? "sslmode" : keyword, ssl ? "require" : percentDecode(value, start));
     }
 
     private boolean consume(char expected) {
@@ -338,9 +338,9 @@ public final class ConnectionString {
       return end - position;
     }
 
-    private void put(String keyword, String encoded) {
+    private void putDecoded(String keyword, String encoded) {
       if (!encoded.isEmpty()) {
-        values.put(keyword, percentDecode(encoded, position - encoded.length()));
+        valuesByKeyword.put(keyword, percentDecode(encoded, position - encoded.length()));
       }
     }
 
@@ -353,24 +353,24 @@ public final class ConnectionString {
           bytes.write(decodeByte(component, i, start));
           i += 2;
         } else {
-          int character = component.codePointAt(i);
-          bytes.writeBytes(Character.toString(character).getBytes(StandardCharsets.UTF_8));
-          i += Character.charCount(character) - 1;
+          int codePoint = component.codePointAt(i);
+          bytes.writeBytes(Character.toString(codePoint).getBytes(StandardCharsets.UTF_8));
+          i += Character.charCount(codePoint) - 1;
         }
       }
       return bytes.toString(StandardCharsets.UTF_8);
     }
 
     private static int decodeByte(String component, int percentIndex, int start) {
-      int high =
+      int highNibble =
           percentIndex + 2 < component.length()
               ? Character.digit(component.charAt(percentIndex + 1), 16)
               : -1;
-      int low = high < 0 ? -1 : Character.digit(component.charAt(percentIndex + 2), 16);
-      if (low < 0 || high + low == 0) {
+      int lowNibble = highNibble < 0 ? -1 : Character.digit(component.charAt(percentIndex + 2), 16);
+      if (lowNibble < 0 || highNibble + lowNibble == 0) {
         throw parseError("invalid percent-encoding in the component", start);
       }
-      return 16 * high + low;
+      return 16 * highNibble + lowNibble;
     }
   }
 }

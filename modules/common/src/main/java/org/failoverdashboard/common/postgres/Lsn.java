@@ -20,10 +20,10 @@ public record Lsn(long bytes) implements Comparable<Lsn> {
       throw new IllegalArgumentException("not an LSN like 16/B374D848: " + text);
     }
     try {
-      long high = Integer.parseUnsignedInt(text, 0, slashIndex, 16);
-      long low =
+      long highBits = Integer.parseUnsignedInt(text, 0, slashIndex, 16);
+      long lowBits =
           Integer.toUnsignedLong(Integer.parseUnsignedInt(text, slashIndex + 1, text.length(), 16));
-      return new Lsn(high << 32 | low);
+      return new Lsn(highBits << 32 | lowBits);
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException("not an LSN like 16/B374D848: " + text, e);
     }

@@ -27,7 +27,7 @@ public final class SqlErrors {
   /** Returns an exception that advises a retry only if a retry can succeed. */
   public static ControlDatabaseException translate(SQLException failure) {
     return new ControlDatabaseException(
-        isInvalidData(failure) || hasState(failure, "42")
+        isInvalidData(failure) || hasSqlState(failure, "42")
             ? "The control database rejected the request: " + Sql.errorSummary(failure)
             : "The control database is unavailable. Try again later.",
         failure);
@@ -35,7 +35,7 @@ public final class SqlErrors {
 
   /** Whether the values are invalid, violate a constraint or exceed a limit. A retry fails too. */
   public static boolean isInvalidData(SQLException failure) {
-    return hasState(failure, "22", "23", "54");
+    return hasSqlState(failure, "22", "23", "54");
   }
 
   /**
@@ -45,11 +45,11 @@ public final class SqlErrors {
    */
   public static boolean isOutage(SQLException failure) {
     return failure.getSQLState() == null
-        || hasState(failure, "08", "25006", "28", "3D", "53", "57P", "58");
+        || hasSqlState(failure, "08", "25006", "28", "3D", "53", "57P", "58");
   }
 
-  private static boolean hasState(SQLException failure, String... prefixes) {
-    String state = failure.getSQLState();
-    return state != null && Arrays.stream(prefixes).anyMatch(state::startsWith);
+  private static boolean hasSqlState(SQLException failure, String... prefixes) {
+    String sqlState = failure.getSQLState();
+    return sqlState != null && Arrays.stream(prefixes).anyMatch(sqlState::startsWith);
   }
 }

@@ -49,8 +49,8 @@ public record SettingType(
           .parsedAs(Duration.class, Duration::parse);
 
   static SettingType oneOf(String... choices) {
-    Predicate<String> check = text -> Stream.of(choices).anyMatch(text::equalsIgnoreCase);
-    return text("one of " + String.join(", ", choices), false, check);
+    Predicate<String> validator = text -> Stream.of(choices).anyMatch(text::equalsIgnoreCase);
+    return text("one of " + String.join(", ", choices), false, validator);
   }
 
   static SettingType atLeast(int min) {
@@ -58,11 +58,11 @@ public record SettingType(
   }
 
   static SettingType number(String noun, int min, int max) {
-    return range(noun, Integer.class, Integer::valueOf, "" + min, "" + max);
+    return rangeType(noun, Integer.class, Integer::valueOf, "" + min, "" + max);
   }
 
   static SettingType duration(String min, String max) {
-    return range("a duration", Duration.class, Duration::parse, min, max).strict();
+    return rangeType("a duration", Duration.class, Duration::parse, min, max).strict();
   }
 
   /** Returns a type whose limits also apply without the launcher. */
@@ -77,17 +77,17 @@ public record SettingType(
     return text;
   }
 
-  private static <T extends Comparable<T>> SettingType range(
+  private static <T extends Comparable<T>> SettingType rangeType(
       String noun, Class<T> javaType, Function<String, T> parser, String min, String max) {
-    Predicate<String> check =
+    Predicate<String> validator =
         text ->
             parser.apply(text).compareTo(parser.apply(min)) >= 0
                 && parser.apply(text).compareTo(parser.apply(max)) <= 0;
-    return text(noun + " from " + min + " to " + max, false, check).parsedAs(javaType, parser);
+    return text(noun + " from " + min + " to " + max, false, validator).parsedAs(javaType, parser);
   }
 
-  private static SettingType text(String expected, boolean secret, Predicate<String> check) {
-    return new SettingType(String.class, expected, secret, text -> text, check);
+  private static SettingType text(String expected, boolean secret, Predicate<String> validator) {
+    return new SettingType(String.class, expected, secret, text -> text, validator);
   }
 
   private SettingType parsedAs(Class<?> type, Function<String, ?> converter) {

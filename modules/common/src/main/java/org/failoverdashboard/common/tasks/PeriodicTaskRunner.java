@@ -26,7 +26,7 @@ public final class PeriodicTaskRunner {
   /** 0 while idle, 1 during a run, and more if another run has become due meanwhile. */
   private final AtomicInteger dueRuns = new AtomicInteger();
 
-  private volatile int firstStep;
+  private volatile int firstStepIndex;
   private volatile boolean stopped;
 
   public PeriodicTaskRunner(PeriodicTask task, Time time) {
@@ -46,13 +46,13 @@ public final class PeriodicTaskRunner {
    * the interval, so that all loops share one CPU wake-up. Missed runs are skipped.
    */
   public Thread startLoop(ThreadFactory threads) {
-    Thread thread = threads.newThread(this::loop);
+    Thread thread = threads.newThread(this::runLoop);
     thread.setName(task.name);
     thread.start();
     return thread;
   }
 
-  private void loop() {
+  private void runLoop() {
     if (task.runsAtStartup) {
       runOnce();
     }
@@ -79,9 +79,9 @@ public final class PeriodicTaskRunner {
           runOnce();
         } while (!dueRuns.compareAndSet(1, 0));
       });
-    } catch (RuntimeException | OutOfMemoryError noThread) {
+    } catch (RuntimeException | OutOfMemoryError threadStartFailure) {
       dueRuns.set(0);
-      logFailure(task.name, noThread);
+      logFailure(task.name, threadStartFailure);
     }
   }
 
@@ -119,15 +119,15 @@ public final class PeriodicTaskRunner {
    * starts with the following step, in case only that one step loses its connection.
    */
   private void runSteps() {
-    int start = firstStep;
+    int startIndex = firstStepIndex;
     for (int i = 0; i < statuses.size() && !isStopping(); i++) {
-      int index = (start + i) % statuses.size();
-      if (!runStep(statuses.get(index))) {
-        firstStep = index + 1;
+      int stepIndex = (startIndex + i) % statuses.size();
+      if (!runStep(statuses.get(stepIndex))) {
+        firstStepIndex = stepIndex + 1;
         return;
       }
     }
-    firstStep = 0;
+    firstStepIndex = 0;
   }
 
   /** Returns false if the control database is unavailable. */

@@ -80,9 +80,9 @@ public class PeriodicTaskScheduler {
     }
     runnersByTimer.forEach((name, group) -> {
       PeriodicTask task = group.getFirst().task;
-      long interval = task.interval.toMillis();
+      long intervalMillis = task.interval.toMillis();
       timers.createIntervalTimer(
-          task.runsAtStartup ? 0 : interval, interval, new TimerConfig(name, false));
+          task.runsAtStartup ? 0 : intervalMillis, intervalMillis, new TimerConfig(name, false));
     });
   }
 
@@ -91,8 +91,8 @@ public class PeriodicTaskScheduler {
    * key is a string, because the container serializes any other timer info on each call.
    */
   private void addToTimer(PeriodicTaskRunner runner) {
-    String name = runner.task.interval + (runner.task.runsAtStartup ? " from startup" : "");
-    runnersByTimer.computeIfAbsent(name, _ -> new ArrayList<>()).add(runner);
+    String timerName = runner.task.interval + (runner.task.runsAtStartup ? " from startup" : "");
+    runnersByTimer.computeIfAbsent(timerName, _ -> new ArrayList<>()).add(runner);
   }
 
   @Timeout

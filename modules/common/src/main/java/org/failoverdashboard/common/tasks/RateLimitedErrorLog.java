@@ -26,7 +26,7 @@ public final class RateLimitedErrorLog {
 
   private record Logged(long atNanos, long suppressed) {}
 
-  private final Map<Key, Logged> logged = new HashMap<>();
+  private final Map<Key, Logged> loggedErrors = new HashMap<>();
   private final Sink sink;
   private final Time time;
 
@@ -52,9 +52,9 @@ public final class RateLimitedErrorLog {
   /** Does the same at a level that the caller chooses. */
   public boolean failed(Level level, String action, @Nullable String cluster, Throwable error) {
     SQLException sql = sqlCause(error);
-    String kind = sql == null ? error.getClass().getName() : "SQLSTATE " + sql.getSQLState();
-    long count = countIfDue(new Key(action, level, kind));
-    if (count > 0) {
+    String errorKind = sql == null ? error.getClass().getName() : "SQLSTATE " + sql.getSQLState();
+    long errorCount = countIfDue(new Key(action, level, errorKind));
+    if (errorCount > 0) {
       sink.log(
           level,
           "Could not %s%s: %s%s%s"
@@ -62,23 +62,23 @@ public final class RateLimitedErrorLog {
                   action,
                   cluster == null ? "" : " in cluster " + cluster,
                   error.getMessage(),
-                  sql == null || sql.getSQLState() == null ? "" : " (" + kind + ")",
-                  count == 1 ? "" : " (" + count + " times since the last message)"),
+                  sql == null || sql.getSQLState() == null ? "" : " (" + errorKind + ")",
+                  errorCount == 1 ? "" : " (" + errorCount + " times since the last message)"),
           level == Level.ERROR ? error : null);
     }
-    return count > 0;
+    return errorCount > 0;
   }
 
   /** Returns the number of errors that the next line covers; 0 if no line is due. */
   private synchronized long countIfDue(Key key) {
     long now = time.nanoTime();
-    Logged last = logged.get(key);
-    if (last != null && now - last.atNanos() < LOG_INTERVAL.toNanos()) {
-      logged.put(key, new Logged(last.atNanos(), last.suppressed() + 1));
+    Logged lastLogged = loggedErrors.get(key);
+    if (lastLogged != null && now - lastLogged.atNanos() < LOG_INTERVAL.toNanos()) {
+      loggedErrors.put(key, new Logged(lastLogged.atNanos(), lastLogged.suppressed() + 1));
       return 0;
     }
-    logged.put(key, new Logged(now, 0));
-    return last == null ? 1 : last.suppressed() + 1;
+    loggedErrors.put(key, new Logged(now, 0));
+    return lastLogged == null ? 1 : lastLogged.suppressed() + 1;
   }
 
   static @Nullable SQLException sqlCause(Throwable error) {

@@ -64,15 +64,15 @@ public enum Quantity {
       throw syntaxError();
     }
     String symbol = matcher.group(2).isEmpty() ? baseSymbol : matcher.group(2);
-    BigDecimal[] division =
+    BigDecimal[] quotientAndRemainder =
         new BigDecimal(matcher.group(1))
-            .multiply(BigDecimal.valueOf(factor(symbol)))
-            .divideAndRemainder(BigDecimal.valueOf(factor(baseSymbol)));
-    if (division[1].signum() != 0) {
+            .multiply(BigDecimal.valueOf(unitFactor(symbol)))
+            .divideAndRemainder(BigDecimal.valueOf(unitFactor(baseSymbol)));
+    if (quotientAndRemainder[1].signum() != 0) {
       throw new IllegalArgumentException("must be a whole number of " + pluralName());
     }
     try {
-      return division[0].longValueExact();
+      return quotientAndRemainder[0].longValueExact();
     } catch (ArithmeticException e) {
       throw new IllegalArgumentException("must be a smaller number, such as " + example, e);
     }
@@ -81,9 +81,9 @@ public enum Quantity {
   /** Uses the largest unit that divides the value, so that {@link #parse} restores it exactly. */
   public String format(long value) {
     for (Unit unit : units().reversed()) {
-      long step = unit.factor() / factor(baseSymbol);
-      if (value != 0 && step > 1 && value % step == 0) {
-        return value / step + " " + unit.symbol();
+      long unitRatio = unit.factor() / unitFactor(baseSymbol);
+      if (value != 0 && unitRatio > 1 && value % unitRatio == 0) {
+        return value / unitRatio + " " + unit.symbol();
       }
     }
     return value + " " + baseSymbol;
@@ -93,7 +93,7 @@ public enum Quantity {
     return this == BYTES ? SIZE_UNITS : DURATION_UNITS;
   }
 
-  private long factor(String symbol) {
+  private long unitFactor(String symbol) {
     return units().stream()
         .filter(unit -> unit.symbol().equalsIgnoreCase(symbol))
         .findFirst()

@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /** Formats durations and byte counts with readable units. */
 public final class UnitFormat {
-  private static final String[] UNITS = {"B", "kB", "MB", "GB", "TB"};
+  private static final String[] SIZE_UNITS = {"B", "kB", "MB", "GB", "TB"};
   private static final int KILO = 1024;
 
   private UnitFormat() {}
@@ -35,10 +35,10 @@ public final class UnitFormat {
   public static String bytes(long bytes) {
     double amount = bytes;
     int unit = 0;
-    while (amount >= KILO && unit < UNITS.length - 1) {
+    while (amount >= KILO && unit < SIZE_UNITS.length - 1) {
       amount /= KILO;
       unit++;
     }
-    return String.format(Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", amount, UNITS[unit]);
+    return String.format(Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", amount, SIZE_UNITS[unit]);
   }
 }

@@ -35,7 +35,7 @@ public final class CarrierThreadGuard implements Runnable {
   /** Runs each step once, because no class can be loaded during a deadlock. */
   public CarrierThreadGuard() {
     cpuNanos = carrierCpuNanos();
-    resize(normalParallelism);
+    resizeScheduler(normalParallelism);
   }
 
   @Override
@@ -47,7 +47,7 @@ public final class CarrierThreadGuard implements Runnable {
     }
     int mountedThreads = scheduler.getMountedVirtualThreadCount();
     if (hasQueue && hadQueue && Math.abs(cpuNanos - previousCpuNanos) < NEGLIGIBLE_CPU.toNanos()) {
-      resize(Math.clamp(2L * mountedThreads, normalParallelism, MAX_PARALLELISM));
+      resizeScheduler(Math.clamp(2L * mountedThreads, normalParallelism, MAX_PARALLELISM));
     } else if (mountedThreads < normalParallelism) {
       scheduler.setParallelism(normalParallelism);
     }
@@ -55,7 +55,7 @@ public final class CarrierThreadGuard implements Runnable {
   }
 
   /** The scheduler starts a carrier only when a task enters an empty queue or fills one. */
-  private void resize(int parallelism) {
+  private void resizeScheduler(int parallelism) {
     scheduler.setParallelism(parallelism);
     for (int i = 0; i < WAKE_UP_TASKS; i++) {
       Thread.startVirtualThread(() -> {});
@@ -67,18 +67,18 @@ public final class CarrierThreadGuard implements Runnable {
    * runnable.
    */
   private long carrierCpuNanos() {
-    ThreadGroup root = Thread.currentThread().getThreadGroup();
-    while (root.getParent() != null) {
-      root = root.getParent();
+    ThreadGroup rootGroup = Thread.currentThread().getThreadGroup();
+    while (rootGroup.getParent() != null) {
+      rootGroup = rootGroup.getParent();
     }
-    Thread[] allThreads = new Thread[2 * root.activeCount()];
-    int count = root.enumerate(allThreads);
-    long total = 0;
-    for (int i = 0; i < count; i++) {
+    Thread[] allThreads = new Thread[2 * rootGroup.activeCount()];
+    int threadCount = rootGroup.enumerate(allThreads);
+    long totalNanos = 0;
+    for (int i = 0; i < threadCount; i++) {
       if (allThreads[i].getClass().getName().equals("jdk.internal.misc.CarrierThread")) {
-        total += threads.getThreadCpuTime(allThreads[i].threadId());
+        totalNanos += threads.getThreadCpuTime(allThreads[i].threadId());
       }
     }
-    return total;
+    return totalNanos;
   }
 }

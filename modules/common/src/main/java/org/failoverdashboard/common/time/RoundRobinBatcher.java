@@ -12,14 +12,14 @@ import java.util.function.Function;
  * removed.
  */
 public final class RoundRobinBatcher {
-  private final int count;
-  private final AtomicInteger next = new AtomicInteger();
+  private final int batchCount;
+  private final AtomicInteger nextBatch = new AtomicInteger();
 
   /**
-   * @param count at least one
+   * @param batchCount at least one
    */
-  public RoundRobinBatcher(int count) {
-    this.count = count;
+  public RoundRobinBatcher(int batchCount) {
+    this.batchCount = batchCount;
   }
 
   /** Returns the next batch. */
@@ -33,9 +33,9 @@ public final class RoundRobinBatcher {
    * @param id returns an item's stable identity
    */
   public <T extends Object> List<T> next(Collection<T> items, Function<T, Object> id) {
-    int batchIndex = Math.floorMod(next.getAndIncrement(), count);
+    int batchIndex = Math.floorMod(nextBatch.getAndIncrement(), batchCount);
     return items.stream()
-        .filter(item -> Math.floorMod(mixHash(id.apply(item)), count) == batchIndex)
+        .filter(item -> Math.floorMod(mixHash(id.apply(item)), batchCount) == batchIndex)
         .toList();
   }
 

@@ -4,8 +4,8 @@ package org.failoverdashboard.common.time;
 public final class TokenBucket {
   private final double capacity;
   private final double tokensPerNano;
-  private double left;
-  private long sinceNanos;
+  private double tokens;
+  private long lastRefillNanos;
 
   /**
    * @param burst the bucket capacity
@@ -15,18 +15,18 @@ public final class TokenBucket {
   public TokenBucket(int burst, double perSecond, long nowNanos) {
     this.capacity = burst;
     this.tokensPerNano = perSecond / 1e9;
-    this.left = burst;
-    this.sinceNanos = nowNanos;
+    this.tokens = burst;
+    this.lastRefillNanos = nowNanos;
   }
 
   /** Takes a token if one is available. */
   public synchronized boolean tryAcquire(long nowNanos) {
-    left = Math.min(capacity, left + Math.max(0, nowNanos - sinceNanos) * tokensPerNano);
-    sinceNanos = Math.max(sinceNanos, nowNanos);
-    if (left < 1) {
+    tokens = Math.min(capacity, tokens + Math.max(0, nowNanos - lastRefillNanos) * tokensPerNano);
+    lastRefillNanos = Math.max(lastRefillNanos, nowNanos);
+    if (tokens < 1) {
       return false;
     }
-    left -= 1;
+    tokens -= 1;
     return true;
   }
 }

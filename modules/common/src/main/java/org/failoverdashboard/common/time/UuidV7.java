@@ -15,8 +15,8 @@ public final class UuidV7 implements IdGenerator {
 
   @Override
   public UUID next() {
-    long version = 0x7000L | random.nextLong() & 0x0FFFL;
-    long highBits = time.now().toEpochMilli() << 16 | version;
+    long versionBits = 0x7000L | random.nextLong() & 0x0FFFL;
+    long highBits = time.now().toEpochMilli() << 16 | versionBits;
     long lowBits = 0x8000_0000_0000_0000L | random.nextLong() >>> 2;
     return new UUID(highBits, lowBits);
   }

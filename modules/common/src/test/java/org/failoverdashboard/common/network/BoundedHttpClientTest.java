@@ -47,7 +47,7 @@ class BoundedHttpClientTest {
   }
 
   @Test
-  void timeoutCoversADiscardedBody() {
+  void timeoutAppliesWhileDiscardingResponseBody() {
     HttpRequest request =
         serve(
             Duration.ofSeconds(1),

@@ -21,7 +21,7 @@ class OutboundHttpTest {
     "::1, [::1], false",
     "'', localhost, true"
   })
-  void matchesExceptions(String noProxy, String host, boolean proxied) {
+  void bypassesProxyForHostsInNoProxyList(String noProxy, String host, boolean proxied) {
     assertThat(
             OutboundHttp.parse("http://proxy:3128/", noProxy)
                 .usesProxy(URI.create("https://" + host + ":8443/hook")))
@@ -48,7 +48,7 @@ class OutboundHttpTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"host:80", "10.0.0.0/40", "http://host", "a b"})
-  void rejectsInvalidException(String entry) {
+  void rejectsInvalidNoProxyEntry(String entry) {
     assertThatThrownBy(() -> OutboundHttp.parse("", entry))
         .hasMessageContainingAll("FAILOVER_ALERTS_NO_PROXY", entry);
   }

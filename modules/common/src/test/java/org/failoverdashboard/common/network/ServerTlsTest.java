@@ -22,7 +22,7 @@ class ServerTlsTest {
   }
 
   @Test
-  void defaultsToPrefer() {
+  void sslModeDefaultsToPrefer() {
     assertThat(ServerTls.of("FAILOVER_NODES", Optional.empty(), Optional.empty()))
         .isEqualTo(ServerTls.PREFERRED)
         .extracting(ServerTls::mode)

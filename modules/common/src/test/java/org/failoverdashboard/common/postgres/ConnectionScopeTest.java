@@ -66,7 +66,7 @@ class ConnectionScopeTest {
   }
 
   @Test
-  void passesOnErrorsAndReleasesTheConnection() {
+  void propagatesErrorsAndReleasesConnection() {
     assertThatThrownBy(() -> inScope(() -> Sql.execute(source, "select 1")))
         .cause()
         .isInstanceOf(SQLException.class);

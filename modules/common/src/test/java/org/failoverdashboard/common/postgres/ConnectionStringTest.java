@@ -47,7 +47,7 @@ class ConnectionStringTest {
           postgresql://                                 | ""
           ""                                            | ""
           """)
-  void parsesLikeLibpq(String text, String canonical) {
+  void parsesConnectionStringLikeLibpq(String text, String canonical) {
     assertThat(ConnectionString.parse(text).format()).isEqualTo(canonical);
     assertThat(ConnectionString.parse(canonical).format()).isEqualTo(canonical);
   }
@@ -101,7 +101,7 @@ class ConnectionStringTest {
           service=up target_session_attrs=primary | service='up' target_session_attrs='primary' host='10.0.0.9' port='5433' hostaddr=''
           postgres://u:p@a,[::1]/?sslmode=require | user='u' password='p' host='10.0.0.9' port='5433' sslmode='require'
           """)
-  void withPrimaryChangesOnlyTheAddress(String before, String after) {
+  void replacingPrimaryChangesOnlyTheAddress(String before, String after) {
     assertThat(ConnectionString.parse(before).withPrimary(NEW_PRIMARY).format()).isEqualTo(after);
   }
 

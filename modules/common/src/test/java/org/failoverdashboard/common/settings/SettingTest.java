@@ -39,7 +39,7 @@ class SettingTest {
   }
 
   @Test
-  void limitsAreInclusiveAndOnlyTextKeepsItsSpaces() {
+  void rangeLimitsAreInclusiveAndOnlyTextValuesKeepSpaces() {
     assertThat(Setting.PASSWORD_ITERATIONS.parse(Integer.class, " 1000 ")).isEqualTo(1_000);
     assertThat(Setting.SESSION_IDLE.parse(Duration.class, " PT15M ")).hasMinutes(15);
     assertThat(Setting.SESSION_IDLE.parse(Duration.class, "PT12H")).hasHours(12);
@@ -111,7 +111,7 @@ class SettingTest {
     "LIMITS_WEBSOCKETS_PER_USER, FAILOVER_LIMITS_WEBSOCKETS_PER_PERSON",
     "TEMPORARY_PASSWORD_LIFETIME, FAILOVER_GIVEN_PASSWORD_LIFE"
   })
-  void renamedSettingKeepsItsVariable(Setting setting, String variable) {
+  void renamedSettingKeepsItsEnvironmentVariable(Setting setting, String variable) {
     assertThat(Setting.ofVariable(variable)).contains(setting);
   }
 }

@@ -67,7 +67,7 @@ class PeriodicTaskRunnerTest implements Time {
   }
 
   @Test
-  void controlDatabaseExceptionIsAnOutage() {
+  void controlDatabaseExceptionIsLoggedAsOutage() {
     twoSteps(throwing(new ControlDatabaseException("down"))).runOnce();
 
     assertThat(outages).containsExactly("down");
@@ -121,7 +121,7 @@ class PeriodicTaskRunnerTest implements Time {
   }
 
   @Test
-  void skippedRunIsNotASuccess() {
+  void skippedRunDoesNotUpdateLastSuccessTime() {
     AtomicBoolean migrated = new AtomicBoolean();
     PeriodicTaskRunner runner =
         runner(new PeriodicTask("test", INTERVAL, runs::incrementAndGet).when(migrated::get));
@@ -162,7 +162,7 @@ class PeriodicTaskRunnerTest implements Time {
   }
 
   @Test
-  void runsAgainAfterNoThreadWasAvailable() {
+  void taskRunsAgainAfterThreadCreationFailure() {
     PeriodicTaskRunner runner = runner(runs::incrementAndGet);
 
     runner.submit(_ -> {
@@ -175,7 +175,7 @@ class PeriodicTaskRunnerTest implements Time {
   }
 
   @Test
-  void stoppedTaskRunsOnlyItsStopActionWhoseFailureIsLogged() {
+  void stoppingTaskRunsOnlyStopActionAndLogsItsFailure() {
     PeriodicTaskRunner runner =
         runner(
             new PeriodicTask("test", INTERVAL, runs::incrementAndGet)
@@ -190,7 +190,7 @@ class PeriodicTaskRunnerTest implements Time {
   }
 
   @Test
-  void loopKeepsItsScheduleAfterAFailureOrASlowRunUntilInterrupted() throws InterruptedException {
+  void loopKeepsScheduleAfterFailedOrSlowRun() throws InterruptedException {
     Action action =
         () -> {
           runTimes.add(nanos);

@@ -21,7 +21,8 @@ final class QuantityTest {
     "approval_minutes, 1440, 1440, 1 d",
     "keep_minutes_days, 48 h, 2, 2 d"
   })
-  void valueSurvivesRoundTrip(String field, String input, long value, String formatted) {
+  void formattedQuantityParsesToSameValue(
+      String field, String input, long value, String formatted) {
     Quantity quantity = Quantity.ofField(field).orElseThrow();
     assertThat(quantity.parse(input)).isEqualTo(value);
     assertThat(quantity.format(value)).isEqualTo(formatted);

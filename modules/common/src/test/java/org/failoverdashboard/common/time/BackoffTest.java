@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class BackoffTest {
   @Test
-  void doublesUpToTheMaximum() {
+  void delayDoublesUpToTheMaximum() {
     Backoff backoff = new Backoff(ofSeconds(1), ofSeconds(5));
 
     assertThat(LongStream.of(1, 2, 3, 4, Long.MAX_VALUE).map(n -> backoff.delay(n).toSeconds()))

@@ -31,7 +31,7 @@ class RoundRobinBatcherTest {
   }
 
   @Test
-  void itemKeepsItsBatchWhenOthersChange() {
+  void itemKeepsItsBatchWhenOtherItemsChange() {
     List<Integer> first = roundRobinBatcher.next(items);
     for (int i = 1; i < BATCH_COUNT; i++) {
       roundRobinBatcher.next(List.of());

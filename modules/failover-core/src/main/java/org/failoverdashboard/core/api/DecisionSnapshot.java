@@ -50,7 +50,7 @@ public record DecisionSnapshot(
 
   /** Returns a copy with a manual failover request. */
   public DecisionSnapshot withRequest(ManualFailoverRequest failoverRequest) {
-    return with(circumstances.withRequest(failoverRequest));
+    return withContext(circumstances.withRequest(failoverRequest));
   }
 
   /** Returns a copy in which exactly the given regions are closed to promotion. */
@@ -62,12 +62,12 @@ public record DecisionSnapshot(
 
   /** Returns a copy with the given mass failure; null for none. */
   public DecisionSnapshot withMassFailure(@Nullable MassFailure massFailure) {
-    return with(circumstances.withMassFailure(massFailure));
+    return withContext(circumstances.withMassFailure(massFailure));
   }
 
   /** Returns a copy in which this instance is the leader. */
   public DecisionSnapshot ifLeading() {
-    return with(circumstances.ifLeading());
+    return withContext(circumstances.ifLeading());
   }
 
   /** Returns a copy in which the cluster is not paused. */
@@ -85,7 +85,7 @@ public record DecisionSnapshot(
 
   /** Returns a copy in which the control database is unavailable. */
   public DecisionSnapshot ifControlDatabaseLost() {
-    return with(circumstances.ifControlDatabaseLost());
+    return withContext(circumstances.ifControlDatabaseLost());
   }
 
   /** Returns a copy in which the given time has passed. */
@@ -110,13 +110,13 @@ public record DecisionSnapshot(
   /** Returns a copy in which every node of a region has just failed and all instances agree. */
   public DecisionSnapshot ifRegionLost(String region) {
     Predicate<NodeObservations> inRegion = node -> node.node().region().equals(region);
-    DecisionSnapshot remaining = withoutNodes(inRegion);
+    DecisionSnapshot remainingSnapshot = withoutNodes(inRegion);
     if (observations.primary().filter(inRegion).isPresent()) {
-      return remaining.withDeadPrimary("assuming that region " + region + " fails now");
+      return remainingSnapshot.withDeadPrimary("assuming that region " + region + " fails now");
     }
     return observations.nodes().stream().anyMatch(inRegion)
-        ? remaining.withStandbysLost(region)
-        : remaining;
+        ? remainingSnapshot.withStandbysLost(region)
+        : remainingSnapshot;
   }
 
   /** Returns a copy in which the given nodes are lost. The diagnosis is not updated. */
@@ -129,18 +129,18 @@ public record DecisionSnapshot(
     return new DecisionSnapshot(newObservations, diagnosis, votes, circumstances, nowNanos);
   }
 
-  private DecisionSnapshot with(DecisionContext context) {
+  private DecisionSnapshot withContext(DecisionContext context) {
     return new DecisionSnapshot(observations, diagnosis, votes, context, nowNanos);
   }
 
   private DecisionSnapshot withoutNodes(Predicate<NodeObservations> isLost) {
-    ClusterObservations left =
+    ClusterObservations remainingObservations =
         new ClusterObservations(
             observations.cluster(),
             observations.nodes().stream()
                 .map(node -> isLost.test(node) ? node.lost(nowNanos) : node)
                 .toList());
-    return with(left);
+    return with(remainingObservations);
   }
 
   private DecisionSnapshot withDeadPrimary(String evidence) {

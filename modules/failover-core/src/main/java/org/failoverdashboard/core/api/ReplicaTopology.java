@@ -61,9 +61,9 @@ public record ReplicaTopology(
    */
   private Map<String, @Nullable Object> patch(
       Map<String, String> fields, @Nullable String promotionToken) {
-    Map<String, @Nullable Object> replica = new TreeMap<>(fields);
-    replica.put("promotionToken", promotionToken);
+    Map<String, @Nullable Object> replicaFields = new TreeMap<>(fields);
+    replicaFields.put("promotionToken", promotionToken);
     return Map.of(
-        "metadata", Map.of("resourceVersion", version), "spec", Map.of("replica", replica));
+        "metadata", Map.of("resourceVersion", version), "spec", Map.of("replica", replicaFields));
   }
 }

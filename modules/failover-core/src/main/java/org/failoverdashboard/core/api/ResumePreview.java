@@ -18,16 +18,16 @@ public record ResumePreview(boolean failsOver, String summary) {
     }
     DecisionSnapshot resumedSnapshot = pausedSnapshot.ifLeading().ifResumed();
     Decision decision = resumedSnapshot.decide();
-    Optional<Duration> delay = RuleTable.failsOverIn(resumedSnapshot, decision);
-    if (delay.isPresent()) {
+    Optional<Duration> failoverDelay = RuleTable.failsOverIn(resumedSnapshot, decision);
+    if (failoverDelay.isPresent()) {
       return new ResumePreview(
           true,
           "Resuming starts a failover in %s: %s."
               .formatted(
-                  UnitFormat.time(delay.get()),
-                  resumedSnapshot.after(delay.get()).decide().reason()));
+                  UnitFormat.time(failoverDelay.get()),
+                  resumedSnapshot.after(failoverDelay.get()).decide().reason()));
     }
-    String effect =
+    String resumeEffect =
         switch (decision.outcome()) {
           case FAIL_OVER -> "starts a failover";
           case FENCE -> "fences a node";
@@ -37,6 +37,6 @@ public record ResumePreview(boolean failsOver, String summary) {
         };
     return new ResumePreview(
         decision.outcome() == DecisionOutcome.FAIL_OVER,
-        "Resuming %s: %s.".formatted(effect, decision.reason()));
+        "Resuming %s: %s.".formatted(resumeEffect, decision.reason()));
   }
 }

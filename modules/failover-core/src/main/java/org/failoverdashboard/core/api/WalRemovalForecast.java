@@ -38,12 +38,12 @@ public record WalRemovalForecast(
   /** A streaming standby with less unreceived WAL is keeping up. */
   private static final long MIN_BACKLOG_BYTES = 50L << 20;
 
-  private static final Duration WARNING_TIME = Duration.ofHours(1);
+  private static final Duration WARNING_LEAD_TIME = Duration.ofHours(1);
 
   /** Applies to restarts and WAL bursts, which usually end by themselves. */
-  private static final Duration SHORT_WARNING_TIME = Duration.ofMinutes(10);
+  private static final Duration SHORT_WARNING_LEAD_TIME = Duration.ofMinutes(10);
 
-  private static final Duration RESTART_TIME = Duration.ofMinutes(1);
+  private static final Duration RESTART_GRACE = Duration.ofMinutes(1);
 
   /** How urgent a forecast is. */
   public enum WalRetentionState {
@@ -98,47 +98,47 @@ public record WalRemovalForecast(
       return Optional.empty();
     }
     SizeLimit size = retention.limit();
-    String setting = null;
+    String limitingSetting = null;
     Long bytes = null;
-    Long millis = null;
+    Long remainingMillis = null;
     if (size != null) {
-      setting = size.setting();
+      limitingSetting = size.setting();
       bytes = Math.max(0, size.bytes() - backlogBytes);
-      millis =
+      remainingMillis =
           millisUntilUsed(
               bytes,
               primary.walBytesPerSecond(),
               streaming ? retention.receiveBytesPerSecond() : Long.valueOf(0));
     }
-    String cause = bytes == null ? "" : UnitFormat.bytes(bytes) + " left under " + setting;
+    String cause = bytes == null ? "" : UnitFormat.bytes(bytes) + " left under " + limitingSetting;
     if (!streaming && retention.expiresAt() != null) {
       long idleMillis = Math.max(0, Duration.between(now, retention.expiresAt()).toMillis());
-      if (millis == null || idleMillis < millis) {
-        millis = idleMillis;
-        setting = "idle_replication_slot_timeout";
-        cause = "its slot reaches " + setting;
+      if (remainingMillis == null || idleMillis < remainingMillis) {
+        remainingMillis = idleMillis;
+        limitingSetting = "idle_replication_slot_timeout";
+        cause = "its slot reaches " + limitingSetting;
       }
     }
-    if (setting == null) {
+    if (limitingSetting == null) {
       return Optional.empty();
     }
-    Duration warningTime =
-        streaming || standby.since().plus(RESTART_TIME).isAfter(now)
-            ? SHORT_WARNING_TIME
-            : WARNING_TIME;
+    Duration warningLeadTime =
+        streaming || standby.since().plus(RESTART_GRACE).isAfter(now)
+            ? SHORT_WARNING_LEAD_TIME
+            : WARNING_LEAD_TIME;
     boolean atRisk =
         (bytes != null && bytes <= backlogBytes)
-            || (millis != null && millis <= warningTime.toMillis());
+            || (remainingMillis != null && remainingMillis <= warningLeadTime.toMillis());
     return Optional.of(
         new WalRemovalForecast(
             retention.node(),
             retention.source().slot(),
             atRisk ? WalRetentionState.AT_RISK : WalRetentionState.RETAINED,
-            setting,
+            limitingSetting,
             bytes,
-            millis,
+            remainingMillis,
             "%s can lose the WAL it needs %s: %s."
-                .formatted(retention.node(), describeTime(millis), cause)));
+                .formatted(retention.node(), describeTimeLeft(remainingMillis), cause)));
   }
 
   /** The sender's position is from the same probe as the primary's, so it has no skew. */
@@ -160,7 +160,7 @@ public record WalRemovalForecast(
     return Math.round(1000.0 * bytes / (writeRate - receiveRate));
   }
 
-  private static String describeTime(@Nullable Long millis) {
+  private static String describeTimeLeft(@Nullable Long millis) {
     if (millis == null) {
       return "if it falls further behind";
     }

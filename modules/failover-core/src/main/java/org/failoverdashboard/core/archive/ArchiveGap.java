@@ -46,17 +46,17 @@ public record ArchiveGap(
 
   /** Names the files, with a range for several segments. */
   public String files() {
-    List<String> parts = new ArrayList<>();
+    List<String> descriptionParts = new ArrayList<>();
     if (start.historyPending()) {
-      parts.add(WalFileNames.history(start.timeline()));
+      descriptionParts.add(WalFileNames.history(start.timeline()));
     }
     long count = end - start.segment();
     if (count == 1) {
-      parts.add(fileName(start.segment()));
+      descriptionParts.add(fileName(start.segment()));
     } else if (count > 1) {
-      parts.add(
+      descriptionParts.add(
           "%s to %s (%d segments)".formatted(fileName(start.segment()), fileName(end - 1), count));
     }
-    return String.join(" and ", parts);
+    return String.join(" and ", descriptionParts);
   }
 }

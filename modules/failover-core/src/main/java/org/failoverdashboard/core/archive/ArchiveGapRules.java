@@ -45,11 +45,11 @@ public record ArchiveGapRules(
         primary.isArchiving() ? current : null,
         Stream.concat(remainingGaps(knownGaps).stream(), newGaps.stream()).toList(),
         newGaps,
-        knownGaps.stream().filter(gap -> narrow(gap).isEmpty()).toList());
+        knownGaps.stream().filter(gap -> narrowGap(gap).isEmpty()).toList());
   }
 
   private List<ArchiveGap> remainingGaps(List<ArchiveGap> gaps) {
-    return gaps.stream().map(this::narrow).filter(gap -> !gap.isEmpty()).toList();
+    return gaps.stream().map(this::narrowGap).filter(gap -> !gap.isEmpty()).toList();
   }
 
   /** A timeline that began and ended between two samples counts as not archived at all. */
@@ -60,18 +60,18 @@ public record ArchiveGapRules(
       return List.of();
     }
     List<ArchiveGap> gaps = new ArrayList<>();
-    long first = previous.segment();
+    long firstSegment = previous.segment();
     for (Map.Entry<Integer, Long> fork :
         forkSegments(previous.timeline(), current.timeline()).entrySet()) {
       int timeline = fork.getKey();
       if (timeline >= previous.timeline()) {
-        ArchivePosition start =
+        ArchivePosition gapStart =
             timeline == previous.timeline()
                 ? previous
-                : new ArchivePosition("", current.systemIdentifier(), timeline, first, true);
-        gaps.add(new ArchiveGap(start, fork.getValue(), primary.names(), 0, primary.method()));
+                : new ArchivePosition("", current.systemIdentifier(), timeline, firstSegment, true);
+        gaps.add(new ArchiveGap(gapStart, fork.getValue(), primary.names(), 0, primary.method()));
       }
-      first = fork.getValue();
+      firstSegment = fork.getValue();
     }
     return gaps;
   }
@@ -88,61 +88,61 @@ public record ArchiveGapRules(
           .forEach(ended -> forks.put(ended.timeline(), primary.names().segment(ended.at())));
       return forks;
     }
-    int parent = from;
-    for (Map.Entry<Integer, Long> oldest :
+    int parentTimeline = from;
+    for (Map.Entry<Integer, Long> oldestSegment :
         new TreeMap<>(primary.oldestSegments()).subMap(from, false, current, true).entrySet()) {
-      forks.put(parent, oldest.getValue());
-      parent = oldest.getKey();
+      forks.put(parentTimeline, oldestSegment.getValue());
+      parentTimeline = oldestSegment.getKey();
     }
     return forks;
   }
 
-  private ArchiveGap narrow(ArchiveGap gap) {
-    ArchivePosition start = gap.start();
-    if (!start.systemIdentifier().equals(primary.systemIdentifier())) {
-      return new ArchiveGap(start, gap.end(), gap.names(), gap.end(), primary.method());
+  private ArchiveGap narrowGap(ArchiveGap gap) {
+    ArchivePosition gapStart = gap.start();
+    if (!gapStart.systemIdentifier().equals(primary.systemIdentifier())) {
+      return new ArchiveGap(gapStart, gap.end(), gap.names(), gap.end(), primary.method());
     }
     for (ArchiverState server : others) {
-      start = advanceByFormerPrimary(start, server);
+      gapStart = advanceByFormerPrimary(gapStart, server);
     }
-    if (confirmation != null && confirmation.timeline() == start.timeline()) {
-      start = start.advanceTo(gap.names().segment(confirmation.before()), true);
+    if (confirmation != null && confirmation.timeline() == gapStart.timeline()) {
+      gapStart = gapStart.advanceTo(gap.names().segment(confirmation.before()), true);
     }
-    long first = start.segment();
+    long firstSegment = gapStart.segment();
     long end = gap.end();
-    while (first < end && primary.backfilled().contains(gap.fileName(first))) {
-      first++;
+    while (firstSegment < end && primary.backfilled().contains(gap.fileName(firstSegment))) {
+      firstSegment++;
     }
-    while (first < end && primary.backfilled().contains(gap.fileName(end - 1))) {
+    while (firstSegment < end && primary.backfilled().contains(gap.fileName(end - 1))) {
       end--;
     }
     return new ArchiveGap(
-        start.advanceTo(
-            first, primary.backfilled().contains(WalFileNames.history(start.timeline()))),
+        gapStart.advanceTo(
+            firstSegment, primary.backfilled().contains(WalFileNames.history(gapStart.timeline()))),
         end,
         gap.names(),
-        Math.max(first, primary.oldestSegments().getOrDefault(start.timeline(), end)),
+        Math.max(firstSegment, primary.oldestSegments().getOrDefault(gapStart.timeline(), end)),
         primary.method());
   }
 
   /** A server archives its own timeline in order, beginning with the history file. */
   private static ArchivePosition advanceByFormerPrimary(
-      ArchivePosition start, ArchiverState server) {
+      ArchivePosition gapStart, ArchiverState server) {
     if (!server.isArchiving()
-        || !server.node().equals(start.node())
-        || !server.systemIdentifier().equals(start.systemIdentifier())) {
-      return start;
+        || !server.node().equals(gapStart.node())
+        || !server.systemIdentifier().equals(gapStart.systemIdentifier())) {
+      return gapStart;
     }
     ArchivePosition position = server.position();
-    if (position != null && position.timeline() == start.timeline()) {
-      return start.advanceTo(position.segment(), !position.historyPending());
+    if (position != null && position.timeline() == gapStart.timeline()) {
+      return gapStart.advanceTo(position.segment(), !position.historyPending());
     }
     // The statistics survive the clean restart that makes it a standby.
-    String last = server.lastArchived();
+    String lastArchivedFile = server.lastArchived();
     return !server.archivesAsStandby()
-            && WalFileNames.isSegment(last)
-            && WalFileNames.timeline(last) == start.timeline()
-        ? start.advanceTo(server.names().segment(last) + 1, true)
-        : start;
+            && WalFileNames.isSegment(lastArchivedFile)
+            && WalFileNames.timeline(lastArchivedFile) == gapStart.timeline()
+        ? gapStart.advanceTo(server.names().segment(lastArchivedFile) + 1, true)
+        : gapStart;
   }
 }

@@ -11,7 +11,7 @@ import java.util.List;
  * into them, so the size of a .done file shows that its WAL file was archived from here.
  */
 public final class BackfillStatement {
-  private static final String FILES_SQL =
+  private static final String WAL_FILES_SQL =
       """
       SELECT name FROM pg_ls_waldir()
         WHERE {condition}
@@ -20,7 +20,7 @@ public final class BackfillStatement {
       """;
 
   /** The switch wakes the archiver. */
-  private static final String QUEUE_SQL =
+  private static final String QUEUE_FILES_SQL =
       """
       COPY ({files})
       TO PROGRAM 'cd pg_wal/archive_status && while read f; do rm -f $f.done; echo backfill >$f.ready; done';
@@ -55,8 +55,8 @@ public final class BackfillStatement {
     if (gap.start().historyPending()) {
       conditions.add("name = '" + WalFileNames.history(gap.start().timeline()) + "'");
     }
-    return (gap.method() == BackfillMethod.QUEUE ? QUEUE_SQL : ARCHIVE_COMMAND_SQL)
-        .replace("{files}", FILES_SQL)
+    return (gap.method() == BackfillMethod.QUEUE ? QUEUE_FILES_SQL : ARCHIVE_COMMAND_SQL)
+        .replace("{files}", WAL_FILES_SQL)
         .replace("{condition}", "(" + String.join(" OR ", conditions) + ")");
   }
 }

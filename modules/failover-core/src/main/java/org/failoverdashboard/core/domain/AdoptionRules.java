@@ -24,7 +24,7 @@ public final class AdoptionRules {
    * The switchover guards that apply. A running failover is awaited instead, and yields if its
    * candidate is gone.
    */
-  private static final Set<String> GUARDS =
+  private static final Set<String> APPLICABLE_GUARDS =
       Set.of("paused", "not-leading", "control-database-down");
 
   private AdoptionRules() {}
@@ -36,7 +36,7 @@ public final class AdoptionRules {
     ClusterObservations observations = snapshot.observations();
     List<GuardVeto> vetoes =
         SwitchoverGuard.vetoes(snapshot).stream()
-            .filter(veto -> GUARDS.contains(veto.guard()))
+            .filter(veto -> APPLICABLE_GUARDS.contains(veto.guard()))
             .toList();
     NodeObservations target = observations.node(requestedNode).orElse(null);
     if (!vetoes.isEmpty()) {
@@ -75,15 +75,15 @@ public final class AdoptionRules {
     if (target == null) {
       return "this instance does not monitor that node";
     }
-    String name = target.node().name();
+    String nodeName = target.node().name();
     return target
         .current()
-        .map(state -> name + " " + notWritableReason(state))
+        .map(state -> nodeName + " " + notWritableReason(state))
         .orElseGet(() ->
             target
                 .failure()
-                .map(failed -> name + " " + failed.kind().description())
-                .orElse(name + " has not been probed yet"));
+                .map(failed -> nodeName + " " + failed.kind().description())
+                .orElse(nodeName + " has not been probed yet"));
   }
 
   private static String notWritableReason(ServerState state) {
@@ -111,22 +111,22 @@ public final class AdoptionRules {
   }
 
   private static String describeDivergedNode(NodeObservations other, NodeObservations target) {
-    String name = other.node().name();
+    String nodeName = other.node().name();
     String fenceNotice =
         other.acceptsWrites()
-            ? name + " also accepts writes and will be fenced: "
-            : other.current().isEmpty() ? name + " has to stay stopped: " : "";
+            ? nodeName + " also accepts writes and will be fenced: "
+            : other.current().isEmpty() ? nodeName + " has to stay stopped: " : "";
     return fenceNotice
         + other
             .lineage()
             .flatMap(otherLineage -> target.lineage().flatMap(otherLineage::divergenceFrom))
             .map(fork ->
                 "rows that %s wrote after %s on timeline %d exist only on that node"
-                    .formatted(name, fork.at(), fork.timeline()))
+                    .formatted(nodeName, fork.at(), fork.timeline()))
             .orElseGet(() ->
                 other.lineage().isPresent() && target.lineage().isPresent()
-                    ? "no known data of %s is missing".formatted(name)
-                    : "it is unknown which rows exist only on %s".formatted(name));
+                    ? "no known data of %s is missing".formatted(nodeName)
+                    : "it is unknown which rows exist only on %s".formatted(nodeName));
   }
 
   /** Estimates the loss relative to the published primary. */

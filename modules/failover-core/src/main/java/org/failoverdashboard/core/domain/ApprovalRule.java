@@ -36,13 +36,13 @@ public final class ApprovalRule {
   /** Refuses a request that needed no approval when it was made, but could lose data now. */
   public static Decision refused(Decision decision) {
     DataLoss loss = decision.loss();
-    String risk = loss == null ? "the amount is unknown" : loss.describe();
+    String lossRisk = loss == null ? "the amount is unknown" : loss.describe();
     return new Decision(
         RULE,
         DecisionOutcome.REFUSE,
         "the policy requires a second user's approval, because the failover could now"
             + " lose data: "
-            + risk
+            + lossRisk
             + "; request the failover again",
         decision.subject(),
         decision.candidates(),

@@ -39,8 +39,8 @@ public final class CandidateSelector {
             .collect(Collectors.toMap(position -> position.node().id(), Function.identity()));
     SynchronousStandbys synchronous = SynchronousStandbys.of(preFailoverTopology);
     return preFailoverTopology.standbys().stream()
-        .map(node -> candidate(preFailoverTopology, synchronous, node, byNode.get(node.id())))
-        .sorted(ranking(preFailoverTopology.cluster().policy()))
+        .map(node -> toCandidate(preFailoverTopology, synchronous, node, byNode.get(node.id())))
+        .sorted(candidateRanking(preFailoverTopology.cluster().policy()))
         .toList();
   }
 
@@ -59,18 +59,18 @@ public final class CandidateSelector {
         of(preFailoverTopology, positions).stream()
             .filter(candidate -> !excludedNodes.contains(candidate.node().id()))
             .toList();
-    PromotionCandidate best =
+    PromotionCandidate bestCandidate =
         candidates.stream().filter(PromotionCandidate::eligible).findFirst().orElse(null);
-    if (best == null) {
+    if (bestCandidate == null) {
       return new Choice.Refuse("no-candidate", whyNone(candidates), candidates);
     }
-    DataLoss loss = DataLossEstimator.of(preFailoverTopology, positions, best);
+    DataLoss loss = DataLossEstimator.of(preFailoverTopology, positions, bestCandidate);
     return TimelineDivergence.competing(preFailoverTopology, positions)
         .or(() ->
             DataLossEstimator.refused(
                 loss, preFailoverTopology, preFailoverTopology.cluster().policy()))
         .<Choice>map(refusal -> new Choice.Refuse(refusal.rule(), refusal.reason(), candidates))
-        .orElseGet(() -> new Choice.Promote(best.node(), loss));
+        .orElseGet(() -> new Choice.Promote(bestCandidate.node(), loss));
   }
 
   /** Explains why no standby is eligible. */
@@ -83,7 +83,7 @@ public final class CandidateSelector {
         .collect(Collectors.joining("; "));
   }
 
-  private static PromotionCandidate candidate(
+  private static PromotionCandidate toCandidate(
       PreFailoverTopology preFailoverTopology,
       SynchronousStandbys synchronous,
       Node node,
@@ -134,8 +134,8 @@ public final class CandidateSelector {
    */
   private static boolean isRegionAllowed(PreFailoverTopology preFailoverTopology, Node node) {
     ManualFailoverRequest failoverRequest = preFailoverTopology.order();
-    boolean requested = failoverRequest != null && node.id().equals(failoverRequest.target());
-    return requested
+    boolean isTarget = failoverRequest != null && node.id().equals(failoverRequest.target());
+    return isTarget
         || preFailoverTopology
             .cluster()
             .node(preFailoverTopology.oldPrimary())
@@ -175,7 +175,7 @@ public final class CandidateSelector {
         || failoverRequest.target().equals(node.id());
   }
 
-  private static Comparator<PromotionCandidate> ranking(Policy policy) {
+  private static Comparator<PromotionCandidate> candidateRanking(Policy policy) {
     return Comparator.comparing(PromotionCandidate::eligible)
         .thenComparing(PromotionCandidate::position)
         .thenComparing(candidate -> candidate.heldUpBy() == null)
@@ -207,33 +207,33 @@ public final class CandidateSelector {
     if (eligibleCandidates.size() < 2) {
       return null;
     }
-    PromotionCandidate first = eligibleCandidates.getFirst();
-    PromotionCandidate next = eligibleCandidates.getLast();
-    String other = next.node().name();
-    long bytesAhead = first.position().bytesAheadOf(next.position());
+    PromotionCandidate bestCandidate = eligibleCandidates.getFirst();
+    PromotionCandidate runnerUp = eligibleCandidates.getLast();
+    String runnerUpName = runnerUp.node().name();
+    long bytesAhead = bestCandidate.position().bytesAheadOf(runnerUp.position());
     if (bytesAhead > 0) {
       return "It holds %s more than %s%s."
           .formatted(
               UnitFormat.bytes(bytesAhead),
-              other,
-              preferenceOrder(policy).compare(next, first) < 0
-                  ? ", which is preferred" + failbackHint(first, next, policy)
+              runnerUpName,
+              preferenceOrder(policy).compare(runnerUp, bestCandidate) < 0
+                  ? ", which is preferred" + failbackHint(bestCandidate, runnerUp, policy)
                   : "");
     }
-    if (next.heldUpBy() != null && first.heldUpBy() == null) {
-      return "%s would be kept in recovery: %s.".formatted(other, next.heldUpBy());
+    if (runnerUp.heldUpBy() != null && bestCandidate.heldUpBy() == null) {
+      return "%s would be kept in recovery: %s.".formatted(runnerUpName, runnerUp.heldUpBy());
     }
-    if (first.synchronous() != next.synchronous()) {
-      return "It is synchronous, and %s is not.".formatted(other);
+    if (bestCandidate.synchronous() != runnerUp.synchronous()) {
+      return "It is synchronous, and %s is not.".formatted(runnerUpName);
     }
-    String tieMessage = "It holds as much as " + other;
-    if (isInClosedRegion(next) && !isInClosedRegion(first)) {
-      return tieMessage + ", and " + next.node().region() + " is closed.";
+    String tieMessage = "It holds as much as " + runnerUpName;
+    if (isInClosedRegion(runnerUp) && !isInClosedRegion(bestCandidate)) {
+      return tieMessage + ", and " + runnerUp.node().region() + " is closed.";
     }
-    if (regionRank(policy, first.node()) != regionRank(policy, next.node())) {
-      return tieMessage + ", and the policy prefers " + first.node().region() + ".";
+    if (regionRank(policy, bestCandidate.node()) != regionRank(policy, runnerUp.node())) {
+      return tieMessage + ", and the policy prefers " + bestCandidate.node().region() + ".";
     }
-    return first.node().priority() == next.node().priority()
+    return bestCandidate.node().priority() == runnerUp.node().priority()
         ? tieMessage + ", and no preference is configured: set region_order or node priorities."
         : tieMessage + ", and has the higher priority.";
   }
@@ -243,8 +243,8 @@ public final class CandidateSelector {
    * outage.
    */
   private static String failbackHint(
-      PromotionCandidate first, PromotionCandidate preferred, Policy policy) {
-    if (regionRank(policy, preferred.node()) >= regionRank(policy, first.node())) {
+      PromotionCandidate bestCandidate, PromotionCandidate preferred, Policy policy) {
+    if (regionRank(policy, preferred.node()) >= regionRank(policy, bestCandidate.node())) {
       return "";
     }
     return DailyWindow.of(policy.home())

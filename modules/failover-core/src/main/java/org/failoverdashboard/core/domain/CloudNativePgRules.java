@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * given, so the checks of a native switchover apply.
  */
 public final class CloudNativePgRules {
-  private static final String RULE = FailoverManager.CLOUDNATIVEPG.id();
+  private static final String RULE_ID = FailoverManager.CLOUDNATIVEPG.id();
 
   private CloudNativePgRules() {}
 
@@ -38,13 +38,13 @@ public final class CloudNativePgRules {
           snapshot,
           "CloudNativePG replaces a failed primary itself; to force a promotion, use kubectl cnpg promote");
     }
-    String blocker = blocker(snapshot.cluster(), status);
+    String blocker = findBlocker(snapshot.cluster(), status);
     if (blocker != null) {
       return refuse(snapshot, blocker);
     }
     List<PromotionCandidate> targets =
         SwitchoverTargets.withRejoiningPrimary(snapshot, target).stream()
-            .map(it -> it.eligible() ? it.withBlocker(blocker(it.node(), status)) : it)
+            .map(it -> it.eligible() ? it.withBlocker(findBlocker(it.node(), status)) : it)
             .sorted(Comparator.comparing(it -> !it.eligible()))
             .toList();
     Decision decision =
@@ -63,7 +63,7 @@ public final class CloudNativePgRules {
             .formatted(status.leader().orElseThrow().name(), targets.getFirst().node().name());
     // No loss is predicted, because the operator stops the primary abruptly after switchoverDelay.
     return new Decision(
-        RULE,
+        RULE_ID,
         requestedOutcome,
         reason,
         decision.subject(),
@@ -74,7 +74,7 @@ public final class CloudNativePgRules {
         snapshot.votes());
   }
 
-  private static @Nullable String blocker(Cluster cluster, ManagerStatus status) {
+  private static @Nullable String findBlocker(Cluster cluster, ManagerStatus status) {
     if (status.silence() != null) {
       return "the CloudNativePG resource is unavailable: " + status.silence();
     }
@@ -90,7 +90,7 @@ public final class CloudNativePgRules {
             .formatted(status.leader().map(Member::name).orElse("no pod"));
   }
 
-  private static @Nullable String blocker(Node node, ManagerStatus status) {
+  private static @Nullable String findBlocker(Node node, ManagerStatus status) {
     Member pod = status.member(node).orElse(null);
     if (pod == null) {
       return "matches no pod of the CloudNativePG cluster";
@@ -99,7 +99,7 @@ public final class CloudNativePgRules {
   }
 
   private static Decision refuse(DecisionSnapshot snapshot, String reason) {
-    return Decision.refusal(RULE, reason, List.of(), snapshot.votes());
+    return Decision.refusal(RULE_ID, reason, List.of(), snapshot.votes());
   }
 
   /** Returns why the operators could not complete a token handover between two clusters. */

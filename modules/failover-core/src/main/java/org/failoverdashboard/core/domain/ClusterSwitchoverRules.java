@@ -47,7 +47,7 @@ public final class ClusterSwitchoverRules {
     }
 
     /** Returns why the manager cannot change this cluster's role now. */
-    private Optional<String> blocker() {
+    private Optional<String> roleChangeBlocker() {
       String managerError = says.silence() != null ? says.silence() : says.denial();
       if (managerError != null && says.manager() == FailoverManager.CLOUDNATIVEPG) {
         return Optional.of(name() + " cannot change its role: " + managerError);
@@ -78,7 +78,7 @@ public final class ClusterSwitchoverRules {
     String blockReason =
         vetoes.isEmpty()
             ? Stream.of(mainSide, standby)
-                .flatMap(side -> side.blocker().stream())
+                .flatMap(side -> side.roleChangeBlocker().stream())
                 .findFirst()
                 .or(() -> failedPrecondition(mainSide, standby))
                 .or(() ->
@@ -171,13 +171,13 @@ public final class ClusterSwitchoverRules {
   public static boolean hasAllWal(
       ClusterObservations mainObservations, NodeId leader, ClusterObservations standby) {
     Optional<NodeObservations> oldLeader = mainObservations.node(leader);
-    ServerState end =
+    ServerState oldLeaderState =
         oldLeader.flatMap(NodeObservations::current).filter(ServerState::inRecovery).orElse(null);
-    return end != null
+    return oldLeaderState != null
         && writer(mainObservations).isEmpty()
         && follower(standby, oldLeader.orElseThrow().node().replicationAddress())
-            .filter(state -> state.timeline() == end.timeline())
-            .filter(state -> state.position().compareTo(end.position()) >= 0)
+            .filter(state -> state.timeline() == oldLeaderState.timeline())
+            .filter(state -> state.position().compareTo(oldLeaderState.position()) >= 0)
             .isPresent();
   }
 
@@ -190,17 +190,17 @@ public final class ClusterSwitchoverRules {
     if (mainSide.leaderNode().filter(node -> node.id().equals(formerPrimary)).isPresent()) {
       return true;
     }
-    ServerState end =
+    ServerState oldLeaderState =
         mainSide.seen().node(formerPrimary).flatMap(NodeObservations::current).orElse(null);
-    return end != null
+    return oldLeaderState != null
         && mainSide.says().standbyCluster()
         && mainSide.leaderState().isPresent()
         && mainSide.seen().nodes().stream()
             .flatMap(node -> node.current().stream())
             .allMatch(state ->
                 state.inRecovery()
-                    && state.timeline() <= end.timeline()
-                    && state.position().compareTo(end.position()) <= 0);
+                    && state.timeline() <= oldLeaderState.timeline()
+                    && state.position().compareTo(oldLeaderState.position()) <= 0);
   }
 
   /** Whether Patroni chose another primary before the cluster was demoted. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommitAloneRules {
   /** The switchover guards that forbid any change to the primary. */
-  private static final Set<String> GUARDS =
+  private static final Set<String> APPLICABLE_GUARDS =
       Set.of(
           "paused",
           "failover-running",
@@ -34,7 +34,7 @@ public final class CommitAloneRules {
   public static Decision decide(DecisionSnapshot snapshot) {
     List<GuardVeto> vetoes =
         SwitchoverGuard.vetoes(snapshot).stream()
-            .filter(veto -> GUARDS.contains(veto.guard()))
+            .filter(veto -> APPLICABLE_GUARDS.contains(veto.guard()))
             .toList();
     NodeObservations primary = snapshot.primary().orElse(null);
     if (!vetoes.isEmpty()) {

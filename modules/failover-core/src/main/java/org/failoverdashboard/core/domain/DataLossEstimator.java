@@ -52,12 +52,12 @@ public final class DataLossEstimator {
       Collection<StandbyPosition> positions,
       PromotionCandidate candidate) {
     SynchronousStandbys synchronous = SynchronousStandbys.of(preFailoverTopology);
-    List<StandbyPosition> sameTimeline =
+    List<StandbyPosition> sameTimelinePositions =
         positions.stream()
             .filter(standbyPosition -> standbyPosition.timeline() == preFailoverTopology.timeline())
             .toList();
     List<StandbyPosition> syncPositions =
-        sameTimeline.stream()
+        sameTimelinePositions.stream()
             .filter(standbyPosition -> synchronous.isSynchronous(standbyPosition.node()))
             .toList();
     List<StandbyPosition> finalPositions =
@@ -66,32 +66,32 @@ public final class DataLossEstimator {
                 standbyPosition.complete() && !standbyPosition.node().maintenance())
             .filter(standbyPosition -> !mayConfirmMore(preFailoverTopology, standbyPosition))
             .toList();
-    Lsn highestLsn = highestPosition(sameTimeline);
+    Lsn highestLsn = highestPosition(sameTimelinePositions);
     int requiredCount = synchronous.needed();
-    int n = synchronous.possible();
+    int possibleCount = synchronous.possible();
     String unknownQuorumReason = unknownQuorumReason(preFailoverTopology, synchronous);
     if (unknownQuorumReason != null) {
-      return atRisk(preFailoverTopology, candidate, highestLsn, unknownQuorumReason);
+      return atRiskLoss(preFailoverTopology, candidate, highestLsn, unknownQuorumReason);
     }
     if (TimelineDivergence.hasRequestedTarget(preFailoverTopology)) {
-      return atRisk(
+      return atRiskLoss(
           preFailoverTopology,
           candidate,
           highestLsn,
           "commits that exist only on another timeline are discarded");
     }
-    if (finalPositions.size() + requiredCount <= n) {
+    if (finalPositions.size() + requiredCount <= possibleCount) {
       String reason =
           "too few WAL positions are known (synchronous standbys: %d, positions known: %d, confirmations per commit: %d)%s"
               .formatted(
-                  n,
+                  possibleCount,
                   finalPositions.size(),
                   requiredCount,
-                  describeMissing(synchronous, syncPositions, finalPositions));
-      return atRisk(preFailoverTopology, candidate, highestLsn, reason);
+                  describeMissingStandbys(synchronous, syncPositions, finalPositions));
+      return atRiskLoss(preFailoverTopology, candidate, highestLsn, reason);
     }
     if (candidate.position().compareTo(highestPosition(finalPositions)) < 0) {
-      return atRisk(
+      return atRiskLoss(
           preFailoverTopology,
           candidate,
           highestLsn,
@@ -109,14 +109,14 @@ public final class DataLossEstimator {
    */
   private static boolean mayConfirmMore(
       PreFailoverTopology preFailoverTopology, StandbyPosition standbyPosition) {
-    HostPort sender = standbyPosition.receivesFrom();
-    List<Node> senders =
+    HostPort senderAddress = standbyPosition.receivesFrom();
+    List<Node> senderNodes =
         preFailoverTopology.cluster().nodes().stream()
-            .filter(node -> node.replicationAddress().equals(sender))
+            .filter(node -> node.replicationAddress().equals(senderAddress))
             .toList();
-    return sender != null
-        && (senders.isEmpty()
-            || senders.stream()
+    return senderAddress != null
+        && (senderNodes.isEmpty()
+            || senderNodes.stream()
                 .anyMatch(node -> node.id().equals(preFailoverTopology.oldPrimary())));
   }
 
@@ -128,7 +128,7 @@ public final class DataLossEstimator {
   }
 
   /** Lists the synchronous standbys whose positions do not count, with reasons. */
-  private static String describeMissing(
+  private static String describeMissingStandbys(
       SynchronousStandbys synchronous,
       List<StandbyPosition> syncPositions,
       List<StandbyPosition> finalPositions) {
@@ -181,8 +181,8 @@ public final class DataLossEstimator {
       PreFailoverTopology preFailoverTopology, Node primary, Collection<Node> followers) {
     if (ManagedStandbyNames.isManaged(preFailoverTopology.waited().standbyNames())) {
       // Each node has its own list, so the former primary's does not apply.
-      List<String> eligible = preFailoverTopology.cluster().eligibleStandbys(primary);
-      return followers.stream().map(Node::name).anyMatch(eligible::contains);
+      List<String> eligibleNames = preFailoverTopology.cluster().eligibleStandbys(primary);
+      return followers.stream().map(Node::name).anyMatch(eligibleNames::contains);
     }
     SynchronousStandbys synchronous = SynchronousStandbys.of(preFailoverTopology);
     return synchronous.countSynchronous(primary.id(), followers) >= synchronous.needed();
@@ -237,7 +237,7 @@ public final class DataLossEstimator {
         + UnitFormat.bytes(policy.maxLossBytes());
   }
 
-  private static DataLoss atRisk(
+  private static DataLoss atRiskLoss(
       PreFailoverTopology preFailoverTopology,
       PromotionCandidate candidate,
       Lsn highestLsn,

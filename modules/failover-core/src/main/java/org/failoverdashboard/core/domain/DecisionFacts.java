@@ -145,11 +145,11 @@ public record DecisionFacts(
    */
   public static boolean allWitnessesDetached(
       ClusterObservations observations, Diagnosis diagnosis, long nowNanos) {
-    long limit = observations.cluster().policy().silenceLimit().toNanos();
+    long silenceLimitNanos = observations.cluster().policy().silenceLimit().toNanos();
     boolean lostLongEnough =
         observations.primary().stream()
             .flatMapToLong(primary -> primary.unusableSince().stream())
-            .anyMatch(sinceNanos -> nowNanos - sinceNanos >= limit);
+            .anyMatch(sinceNanos -> nowNanos - sinceNanos >= silenceLimitNanos);
     List<ServerState> respondingStates =
         observations.others().stream().flatMap(node -> node.current().stream()).toList();
     return lostLongEnough
@@ -254,12 +254,12 @@ public record DecisionFacts(
 
   /** Returns the nodes other than the published primary that accept writes. */
   List<NodeObservations> unpublishedWriters() {
-    return writable.stream().filter(node -> !isPublished(node)).toList();
+    return writable.stream().filter(node -> !isPublishedPrimary(node)).toList();
   }
 
   /** Whether the published primary accepts writes. */
   boolean isPrimaryWritable() {
-    return writable.stream().anyMatch(this::isPublished);
+    return writable.stream().anyMatch(this::isPublishedPrimary);
   }
 
   /** Returns the writable node that has replaced the published primary, judging by server state. */
@@ -292,16 +292,16 @@ public record DecisionFacts(
     return systemIdentifier(snapshot);
   }
 
-  private boolean isPublished(NodeObservations node) {
+  private boolean isPublishedPrimary(NodeObservations node) {
     return node.node().id().equals(cluster().primary());
   }
 
   /** A primary diagnosed as dead is not writable, even in a what-if snapshot where it responds. */
   private static boolean acceptsWrites(DecisionSnapshot snapshot, NodeObservations node) {
-    boolean dead =
+    boolean diagnosedDead =
         snapshot.diagnosis().kind() == Diagnosis.Kind.PRIMARY_DEAD
             && node.node().id().equals(snapshot.cluster().primary());
-    return node.acceptsWrites() && !dead;
+    return node.acceptsWrites() && !diagnosedDead;
   }
 
   /**
@@ -309,13 +309,13 @@ public record DecisionFacts(
    * the primary was never observed, all standbys must have the same one.
    */
   private static List<StandbyPosition> standbyPositions(DecisionSnapshot snapshot) {
-    String database = systemIdentifier(snapshot);
+    String systemId = systemIdentifier(snapshot);
     return snapshot.observations().others().stream()
         .flatMap(node ->
             node
                 .current()
                 .filter(ServerState::inRecovery)
-                .filter(state -> state.systemIdentifier().equals(database))
+                .filter(state -> state.systemIdentifier().equals(systemId))
                 .map(state -> standbyPosition(snapshot, node, state))
                 .stream())
         .toList();
@@ -324,13 +324,13 @@ public record DecisionFacts(
   static StandbyPosition standbyPosition(
       DecisionSnapshot snapshot, NodeObservations node, ServerState state) {
     ReplayProgress replayProgress = state.recovery();
-    boolean complete = replayProgress == null || replayProgress.complete();
+    boolean replayComplete = replayProgress == null || replayProgress.complete();
     return new StandbyPosition(
             node.node(),
             state.position(),
             state.timeline(),
             state.replayPaused(),
-            complete ? StandbyPosition.Extent.WHOLE : StandbyPosition.Extent.REPLAYING,
+            replayComplete ? StandbyPosition.Extent.WHOLE : StandbyPosition.Extent.REPLAYING,
             replayProgress == null ? null : replayProgress.heldUpBy())
         .checkedAgainst(snapshot.observations().expectedPosition(node));
   }
@@ -344,11 +344,11 @@ public record DecisionFacts(
   }
 
   private static String commonSystemIdentifier(DecisionSnapshot snapshot) {
-    List<String> identifiers =
+    List<String> systemIdentifiers =
         snapshot.observations().others().stream()
             .flatMap(node -> node.current().map(ServerState::systemIdentifier).stream())
             .distinct()
             .toList();
-    return identifiers.size() == 1 ? identifiers.getFirst() : "";
+    return systemIdentifiers.size() == 1 ? systemIdentifiers.getFirst() : "";
   }
 }

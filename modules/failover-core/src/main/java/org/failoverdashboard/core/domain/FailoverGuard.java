@@ -102,7 +102,7 @@ public enum FailoverGuard {
       "start more instances, lower observers_required in the policy, or fail over manually",
       snapshot -> {
         long agreeingVotes =
-            snapshot.votes().stream().filter(vote -> agrees(snapshot, vote)).count();
+            snapshot.votes().stream().filter(vote -> voteAgrees(snapshot, vote)).count();
         int requiredVotes = context(snapshot).requiredVotes(policy(snapshot).observersRequired());
         boolean votesRequired =
             !ManualFailoverRequest.isOverridden(
@@ -131,27 +131,27 @@ public enum FailoverGuard {
   private static final Set<FailoverGuard> PERSISTENT_GUARDS =
       EnumSet.of(PAUSED, PRIMARY_IN_MAINTENANCE, STORM_BRAKE);
 
-  private final String override;
-  private final Function<DecisionSnapshot, @Nullable String> reason;
+  private final String overrideHint;
+  private final Function<DecisionSnapshot, @Nullable String> reasonFunction;
 
   /** The time until the guard expires; null if it does not expire. */
   private final @Nullable Function<DecisionSnapshot, Duration> remaining;
 
-  FailoverGuard(String override, Function<DecisionSnapshot, @Nullable String> reason) {
-    this.override = override;
-    this.reason = reason;
+  FailoverGuard(String overrideHint, Function<DecisionSnapshot, @Nullable String> reasonFunction) {
+    this.overrideHint = overrideHint;
+    this.reasonFunction = reasonFunction;
     this.remaining = null;
   }
 
   /** Creates a guard that expires. Its reason is recorded once, so it must stay true until then. */
   FailoverGuard(
-      String override,
+      String overrideHint,
       Function<DecisionSnapshot, Duration> remaining,
-      Function<DecisionSnapshot, String> reason) {
-    this.override = override;
+      Function<DecisionSnapshot, String> reasonFunction) {
+    this.overrideHint = overrideHint;
     this.remaining = remaining;
-    this.reason =
-        snapshot -> remaining.apply(snapshot).isPositive() ? reason.apply(snapshot) : null;
+    this.reasonFunction =
+        snapshot -> remaining.apply(snapshot).isPositive() ? reasonFunction.apply(snapshot) : null;
   }
 
   String id() {
@@ -159,7 +159,7 @@ public enum FailoverGuard {
   }
 
   String override() {
-    return override;
+    return overrideHint;
   }
 
   /** Evaluates all guards, whether or not the primary is down. */
@@ -193,7 +193,7 @@ public enum FailoverGuard {
         : "this instance has never reached the primary, so its replication settings are unknown";
   }
 
-  private static boolean agrees(DecisionSnapshot snapshot, InstanceVote vote) {
+  private static boolean voteAgrees(DecisionSnapshot snapshot, InstanceVote vote) {
     return vote.confirmsFailure()
         || (snapshot.diagnosis().kind() == Kind.WRITES_STALLED
             && vote.diagnosis() == Kind.WRITES_STALLED);
@@ -205,12 +205,12 @@ public enum FailoverGuard {
   }
 
   private Stream<GuardVeto> veto(DecisionSnapshot snapshot) {
-    String vetoReason = reason.apply(snapshot);
+    String vetoReason = reasonFunction.apply(snapshot);
     Long remainingMillis =
         remaining == null ? null : Long.valueOf(remaining.apply(snapshot).toMillis());
     return vetoReason == null
         ? Stream.empty()
-        : Stream.of(new GuardVeto(id(), vetoReason, override, remainingMillis));
+        : Stream.of(new GuardVeto(id(), vetoReason, overrideHint, remainingMillis));
   }
 
   private static Cluster cluster(DecisionSnapshot snapshot) {

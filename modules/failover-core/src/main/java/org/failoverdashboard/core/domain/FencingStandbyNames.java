@@ -108,22 +108,22 @@ public final class FencingStandbyNames {
    */
   public static String encode(
       @Nullable String storedNames, @Nullable String commitLevel, OptionalLong term) {
-    String before = storedNames == null ? "" : storedNames;
-    String names = isFencingValue(before) ? replaced(before) : storedNames;
-    String savedLevel = replacedCommit(before);
-    String level = savedLevel == null ? commitLevel : savedLevel;
-    String name =
+    String storedOrEmpty = storedNames == null ? "" : storedNames;
+    String originalNames = isFencingValue(storedOrEmpty) ? replaced(storedOrEmpty) : storedNames;
+    String savedLevel = replacedCommit(storedOrEmpty);
+    String levelToSave = savedLevel == null ? commitLevel : savedLevel;
+    String markerName =
         MARKER_PREFIX
             + "term "
             + term.orElse(0)
-            + (level == null ? "" : ", synchronous_commit was " + level)
-            + (names == null ? "" : ", instead of " + names);
-    return "\"" + name.replace("\"", "\"\"") + "\"";
+            + (levelToSave == null ? "" : ", synchronous_commit was " + levelToSave)
+            + (originalNames == null ? "" : ", instead of " + originalNames);
+    return "\"" + markerName.replace("\"", "\"\"") + "\"";
   }
 
   /** Whether the value is a fencing value. */
   public static boolean isFencingValue(String names) {
-    return matcher(names).matches();
+    return fenceMatcher(names).matches();
   }
 
   /** Whether the value belongs to the switchover of that term. */
@@ -148,8 +148,8 @@ public final class FencingStandbyNames {
 
   /** Returns the switchover term in the value, if any. */
   public static OptionalLong termOf(String names) {
-    String term = matchGroup(names, 1);
-    return term == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(term));
+    String termText = matchGroup(names, 1);
+    return termText == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(termText));
   }
 
   /** Returns the embedded previous value, or null. */
@@ -171,11 +171,11 @@ public final class FencingStandbyNames {
   }
 
   private static @Nullable String matchGroup(String names, int group) {
-    Matcher matcher = matcher(names);
+    Matcher matcher = fenceMatcher(names);
     return matcher.matches() ? matcher.group(group) : null;
   }
 
-  private static Matcher matcher(String names) {
+  private static Matcher fenceMatcher(String names) {
     boolean quoted = names.length() > 1 && names.startsWith("\"") && names.endsWith("\"");
     return FENCE_PATTERN.matcher(
         quoted ? names.substring(1, names.length() - 1).replace("\"\"", "\"") : "");

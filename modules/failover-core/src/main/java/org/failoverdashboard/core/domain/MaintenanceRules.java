@@ -33,21 +33,21 @@ public final class MaintenanceRules {
   /** Returns why a standby is not streaming from the primary's timeline. */
   public static Optional<String> notStreaming(
       ClusterObservations observations, NodeObservations standby) {
-    String name = standby.node().name();
+    String standbyName = standby.node().name();
     Optional<String> rejoinFailure = observations.rejoinFailure(standby.node());
     if (rejoinFailure.isPresent()) {
-      return Optional.of("The rejoin of " + name + " failed: " + rejoinFailure.get() + ".");
+      return Optional.of("The rejoin of " + standbyName + " failed: " + rejoinFailure.get() + ".");
     }
     ServerState state = standby.current().orElse(null);
     if (state == null) {
       return Optional.of(
-          name
+          standbyName
               + " "
               + standby.failure().map(it -> it.kind().description()).orElse("has not been probed")
               + ".");
     }
     if (!state.inRecovery() || observations.replaced().contains(standby.node().id())) {
-      return Optional.of(name + " has not rejoined as a standby.");
+      return Optional.of(standbyName + " has not rejoined as a standby.");
     }
     ServerState.Receiver receiver = state.receiver();
     boolean streaming =
@@ -58,7 +58,7 @@ public final class MaintenanceRules {
                     it.timeline() == receiver.timeline()
                         && it.systemIdentifier().equals(state.systemIdentifier()))
                 .isPresent();
-    return streaming ? Optional.empty() : Optional.of(name + " is not streaming.");
+    return streaming ? Optional.empty() : Optional.of(standbyName + " is not streaming.");
   }
 
   /**
@@ -108,7 +108,7 @@ public final class MaintenanceRules {
   public static Optional<String> quorumBlocker(
       ClusterObservations observations, NodeObservations standby) {
     return isNeededForQuorum(observations, standby)
-            && !(isManaged(observations)
+            && !(managesStandbyList(observations)
                 && observations.cluster().policy().continuesWithoutStandby())
         ? Optional.of(
             "Stopping %s would block commits, because too few synchronous standbys would remain. Add a synchronous standby, or allow commits without one."
@@ -120,7 +120,7 @@ public final class MaintenanceRules {
    * Whether a lossless failover needs the standby's WAL position even while it is in maintenance.
    */
   public static boolean delaysFailover(ClusterObservations observations, NodeObservations standby) {
-    return !isManaged(observations)
+    return !managesStandbyList(observations)
         && synchronousSetting(observations).needed() == 1
         && synchronousSetting(observations).counts(standby.receiverName());
   }
@@ -131,7 +131,7 @@ public final class MaintenanceRules {
    */
   public static boolean awaitsRemovalFromQuorum(
       ClusterObservations observations, NodeObservations standby) {
-    if (!isManaged(observations)) {
+    if (!managesStandbyList(observations)) {
       return false;
     }
     return synchronousSetting(observations).counts(standby.node().name())
@@ -147,7 +147,7 @@ public final class MaintenanceRules {
             .isPresent();
   }
 
-  private static boolean isManaged(ClusterObservations observations) {
+  private static boolean managesStandbyList(ClusterObservations observations) {
     return !observations.cluster().paused()
         && observations.cluster().policy().managesSynchronousStandbys()
         && primaryState(observations)

@@ -40,10 +40,10 @@ public final class ManagedQuorumRules {
         cluster.promotableExcept(primary).stream()
             .filter(it -> availableNames.contains(it.name()))
             .toList();
-    List<Node> meetingGoal =
+    List<Node> standbysMeetingGoal =
         usableNodes.stream().filter(it -> eligibleNames.contains(it.name())).toList();
-    if (!meetingGoal.isEmpty()) {
-      return formatStandbyList(meetingGoal);
+    if (!standbysMeetingGoal.isEmpty()) {
+      return formatStandbyList(standbysMeetingGoal);
     }
     if (cluster.policy().continuesWithoutStandby()) {
       return usableNodes.isEmpty() ? "" : formatStandbyList(usableNodes);
@@ -81,17 +81,17 @@ public final class ManagedQuorumRules {
   /** Returns the record to store before the primary is changed to the target. */
   public static SynchronousQuorum beforeChange(
       Cluster cluster, ServerState primary, String target) {
-    String current = primary.synchronousStandbyNames();
+    String currentSetting = primary.synchronousStandbyNames();
     List<String> quorumStandbys = quorumStandbys(cluster, primary);
-    boolean guaranteed =
+    boolean quorumGuaranteed =
         !quorumStandbys.isEmpty()
-            && !current.isBlank()
+            && !currentSetting.isBlank()
             && !target.isBlank()
-            && quorumStandbys.containsAll(parseNames(current));
+            && quorumStandbys.containsAll(parseNames(currentSetting));
     return nextQuorum(
         cluster,
         primary,
-        guaranteed ? concat(quorumStandbys, parseNames(target)) : List.of(),
+        quorumGuaranteed ? concat(quorumStandbys, parseNames(target)) : List.of(),
         false);
   }
 
@@ -120,12 +120,12 @@ public final class ManagedQuorumRules {
   /** Returns what a failover may assume, given that the last probe of the primary may be stale. */
   static SynchronousCommitConfig guaranteedConfig(
       Cluster cluster, ServerState primary, SynchronousCommitConfig observedConfig) {
-    boolean managed = ManagedStandbyNames.isManaged(observedConfig.standbyNames());
-    if (!managed && recorded(cluster, primary).isEmpty()) {
+    boolean listManaged = ManagedStandbyNames.isManaged(observedConfig.standbyNames());
+    if (!listManaged && recorded(cluster, primary).isEmpty()) {
       return observedConfig;
     }
     List<String> quorumStandbys = quorumStandbys(cluster, primary);
-    boolean quorumKnown = managed && !quorumStandbys.isEmpty();
+    boolean quorumKnown = listManaged && !quorumStandbys.isEmpty();
     return new SynchronousCommitConfig(
         quorumKnown
             ? ManagedStandbyNames.of(

@@ -53,7 +53,7 @@ public final class MassFailureDetector {
   private final Map<ClusterId, Failing> recentFailures = new HashMap<>();
   private final Set<ClusterId> independentFailures = new HashSet<>();
   private @Nullable Long trippedSinceNanos;
-  private String description = "";
+  private String tripReason = "";
   private int lastActiveCount;
 
   public MassFailureDetector(Limits limits) {
@@ -90,7 +90,7 @@ public final class MassFailureDetector {
     } else if (trippedSinceNanos == null) {
       trippedSinceNanos = nowNanos;
     }
-    description = unexplainedReason.orElse("");
+    tripReason = unexplainedReason.orElse("");
     return massFailure(nowNanos);
   }
 
@@ -99,28 +99,28 @@ public final class MassFailureDetector {
       PrimaryFailure primaryFailure,
       RegionOutageDetector outageDetector,
       long nowNanos) {
-    Failing before = recentFailures.get(cluster);
-    if (before != null && !before.loss().region().equals(primaryFailure.region())) {
+    Failing previous = recentFailures.get(cluster);
+    if (previous != null && !previous.loss().region().equals(primaryFailure.region())) {
       // The cluster was failed over, and its new primary has failed too.
-      before = null;
+      previous = null;
     }
-    long first = before == null ? nowNanos : before.firstNanos();
-    boolean explained = before != null && before.explained();
+    long first = previous == null ? nowNanos : previous.firstNanos();
+    boolean explainedByOutage = previous != null && previous.explained();
     long failingNanos = nowNanos - first;
-    boolean independent =
+    boolean failedIndependently =
         failingNanos > limits.known().toNanos()
             || (failingNanos > limits.together().toNanos()
-                && (explained
+                && (explainedByOutage
                     || outageDetector
                         .unexplainedReason(List.of(primaryFailure), nowNanos)
                         .isEmpty()));
-    if (trippedSinceNanos == null && independent) {
+    if (trippedSinceNanos == null && failedIndependently) {
       independentFailures.add(cluster);
     }
     if (independentFailures.contains(cluster)) {
       recentFailures.remove(cluster);
     } else {
-      recentFailures.put(cluster, new Failing(primaryFailure, first, nowNanos, explained));
+      recentFailures.put(cluster, new Failing(primaryFailure, first, nowNanos, explainedByOutage));
     }
   }
 
@@ -148,7 +148,7 @@ public final class MassFailureDetector {
                 recentFailures.size(),
                 lastActiveCount,
                 Duration.ofNanos(nowNanos - trippedSinceNanos),
-                description));
+                tripReason));
   }
 
   /** Predicts the result for a hypothetical fleet, without changing the circuit breaker. */
@@ -159,12 +159,12 @@ public final class MassFailureDetector {
     concurrentFailures.keySet().removeAll(independentFailures);
 
     int activeCount = simulatedOutage.activeClusters().size();
-    Long sinceNanos = trippedSinceNanos;
+    Long trippedNanos = trippedSinceNanos;
     if (!exceedsLimit(concurrentFailures.size(), activeCount)) {
       return Optional.empty();
     }
     Duration duration =
-        sinceNanos == null ? Duration.ZERO : Duration.ofNanos(nowNanos - sinceNanos);
+        trippedNanos == null ? Duration.ZERO : Duration.ofNanos(nowNanos - trippedNanos);
     return simulatedOutage
         .unexplainedReason(concurrentFailures.values(), nowNanos)
         .map(reason -> new MassFailure(concurrentFailures.size(), activeCount, duration, reason));

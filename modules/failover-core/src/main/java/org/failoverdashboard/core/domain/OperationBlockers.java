@@ -143,14 +143,14 @@ public final class OperationBlockers {
       case FAIL_OVER, SWITCH_OVER, ADOPT, RELEASE, FENCE -> List.of();
       case NOTHING, WATCH, ASK_WITNESSES, REFUSE -> {
         boolean onlyVetoes = repeatsVetoes(decision);
-        OperationBlocker rule = toBlocker(decision.rule(), decision.reason(), null);
-        Stream<OperationBlocker> vetoes =
+        OperationBlocker ruleBlocker = toBlocker(decision.rule(), decision.reason(), null);
+        Stream<OperationBlocker> vetoBlockers =
             decision.vetoes().stream()
                 .map(veto -> toBlocker(veto.guard(), veto.reason(), veto.override()));
         // The guards are irrelevant if the rule cannot be overridden.
         yield Stream.concat(
-                onlyVetoes ? Stream.empty() : Stream.of(rule),
-                onlyVetoes || rule.lift() != null ? vetoes : Stream.empty())
+                onlyVetoes ? Stream.empty() : Stream.of(ruleBlocker),
+                onlyVetoes || ruleBlocker.lift() != null ? vetoBlockers : Stream.empty())
             .toList();
       }
     };

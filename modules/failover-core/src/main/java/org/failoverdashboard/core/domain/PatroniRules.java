@@ -31,7 +31,7 @@ public final class PatroniRules {
   public static final String RULE = "patroni";
 
   /** The switchover guards that also apply when Patroni executes the operation. */
-  private static final Set<String> GUARDS =
+  private static final Set<String> APPLICABLE_GUARDS =
       Set.of("paused", "failover-running", "not-leading", "control-database-down");
 
   /**
@@ -83,7 +83,7 @@ public final class PatroniRules {
 
   static List<GuardVeto> vetoes(DecisionSnapshot snapshot) {
     return SwitchoverGuard.vetoes(snapshot).stream()
-        .filter(veto -> GUARDS.contains(veto.guard()))
+        .filter(veto -> APPLICABLE_GUARDS.contains(veto.guard()))
         .toList();
   }
 
@@ -124,16 +124,16 @@ public final class PatroniRules {
    * Prefers a target that Patroni accepts; otherwise returns the best, whose refusal is reported.
    */
   private static Optional<Node> bestTarget(List<PromotionCandidate> targets, ManagerStatus status) {
-    List<Node> eligible =
+    List<Node> eligibleNodes =
         targets.stream()
             .filter(PromotionCandidate::eligible)
             .map(PromotionCandidate::node)
             .toList();
-    return eligible.stream()
+    return eligibleNodes.stream()
         .filter(
             node -> checkSynchronous(node, status).or(() -> checkTarget(node, status)).isEmpty())
         .findFirst()
-        .or(() -> eligible.stream().findFirst());
+        .or(() -> eligibleNodes.stream().findFirst());
   }
 
   /**
@@ -185,7 +185,7 @@ public final class PatroniRules {
           new Refusal(
               "takes-writes", "the primary accepts writes; use a switchover, which loses no data"));
     }
-    return checkAvailable(status)
+    return checkPatroniAvailable(status)
         .or(() ->
             targetNode == null
                 ? Optional.of(new Refusal("Patroni requires a target node for a manual failover"))
@@ -198,7 +198,7 @@ public final class PatroniRules {
       return Optional.of(
           new Refusal("primary-not-well", "Patroni reports no leader; use a failover instead"));
     }
-    return checkAvailable(status)
+    return checkPatroniAvailable(status)
         .or(() ->
             targetNode == null && status.paused()
                 ? Optional.of(
@@ -207,7 +207,7 @@ public final class PatroniRules {
         .or(() -> checkSynchronous(targetNode, status));
   }
 
-  private static Optional<Refusal> checkAvailable(ManagerStatus status) {
+  private static Optional<Refusal> checkPatroniAvailable(ManagerStatus status) {
     return Optional.ofNullable(status.silence())
         .map(reason ->
             new Refusal("Patroni manages this cluster, but its API is not responding: " + reason))
@@ -224,11 +224,11 @@ public final class PatroniRules {
             .filter(Member::synchronous)
             .map(Member::name)
             .collect(joining(", "));
-    boolean other =
+    boolean targetIsAsynchronous =
         targetNode != null
             && !synchronousNames.isEmpty()
             && status.member(targetNode).filter(it -> !it.synchronous()).isPresent();
-    return other
+    return targetIsAsynchronous
         ? Optional.of(
             new Refusal("Patroni switches over only to a synchronous standby: " + synchronousNames))
         : Optional.empty();
@@ -267,11 +267,11 @@ public final class PatroniRules {
 
   private static String describeRequest(
       DecisionOutcome requestedOutcome, @Nullable Node targetNode, ManagerStatus status) {
-    String from = status.leader().map(leader -> " from " + leader.name()).orElse("");
-    String to = targetNode == null ? "" : " to " + targetNode.name();
+    String fromClause = status.leader().map(leader -> " from " + leader.name()).orElse("");
+    String toClause = targetNode == null ? "" : " to " + targetNode.name();
     return "Patroni is asked to "
-        + (requestedOutcome == DecisionOutcome.FAIL_OVER ? "fail over" : "switch over" + from)
-        + to
+        + (requestedOutcome == DecisionOutcome.FAIL_OVER ? "fail over" : "switch over" + fromClause)
+        + toClause
         + " and makes the final decision";
   }
 

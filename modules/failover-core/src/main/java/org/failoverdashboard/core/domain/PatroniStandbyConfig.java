@@ -73,33 +73,33 @@ public record PatroniStandbyConfig(
    * them ({@code patch_config} in {@code patroni/utils.py}).
    */
   public Map<String, @Nullable Object> demotion() {
-    Map<String, @Nullable Object> values = toMap();
-    values.values().removeIf(Objects::isNull);
-    return Map.of(STANDBY_CLUSTER_KEY, values);
+    Map<String, @Nullable Object> configValues = toMap();
+    configValues.values().removeIf(Objects::isNull);
+    return Map.of(STANDBY_CLUSTER_KEY, configValues);
   }
 
   private Map<String, @Nullable Object> toMap() {
-    Map<String, @Nullable Object> values = new LinkedHashMap<>();
-    values.put("host", host);
-    values.put("port", port);
-    values.put(SLOT_NAME_KEY, slot);
-    return values;
+    Map<String, @Nullable Object> configValues = new LinkedHashMap<>();
+    configValues.put("host", host);
+    configValues.put("port", port);
+    configValues.put(SLOT_NAME_KEY, slot);
+    return configValues;
   }
 
   /** Returns the patch that promotes a standby cluster and creates the slot. */
   public Map<String, @Nullable Object> promotion() {
-    Map<String, @Nullable Object> values = new HashMap<>(mainCluster());
+    Map<String, @Nullable Object> configValues = new HashMap<>(mainCluster());
     if (slot != null) {
-      values.put(SLOTS_KEY, Map.of(slot, Map.of("type", "physical")));
+      configValues.put(SLOTS_KEY, Map.of(slot, Map.of("type", "physical")));
     }
-    return values;
+    return configValues;
   }
 
   /** Returns the idempotent patch that makes a cluster the primary cluster. */
   public static Map<String, @Nullable Object> mainCluster() {
-    Map<String, @Nullable Object> values = new HashMap<>();
-    values.put(STANDBY_CLUSTER_KEY, null);
-    return values;
+    Map<String, @Nullable Object> configValues = new HashMap<>();
+    configValues.put(STANDBY_CLUSTER_KEY, null);
+    return configValues;
   }
 
   /** Returns the patch that drops the unused slot, which would retain WAL indefinitely. */
@@ -108,8 +108,8 @@ public record PatroniStandbyConfig(
         || !(config.get(SLOTS_KEY) instanceof Map<?, ?> slots && slots.containsKey(slot))) {
       return Optional.empty();
     }
-    Map<String, @Nullable Object> removals = new HashMap<>();
-    removals.put(slot, null);
-    return Optional.of(Map.of(SLOTS_KEY, removals));
+    Map<String, @Nullable Object> slotRemovals = new HashMap<>();
+    slotRemovals.put(slot, null);
+    return Optional.of(Map.of(SLOTS_KEY, slotRemovals));
   }
 }

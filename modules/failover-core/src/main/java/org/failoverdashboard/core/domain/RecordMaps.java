@@ -48,24 +48,24 @@ public final class RecordMaps {
   private RecordMaps() {}
 
   public static Map<String, Object> write(Record source) {
-    Map<String, Object> map = new LinkedHashMap<>();
-    Map<String, Object> before = new LinkedHashMap<>();
+    Map<String, Object> componentMap = new LinkedHashMap<>();
+    Map<String, Object> earlierValues = new LinkedHashMap<>();
     Shape shape = SHAPES.get(source.getClass());
     for (RecordComponent component : shape.components()) {
       Object value = componentValue(component, source);
       if (value == null) {
         continue;
       }
-      String referenceName = value instanceof Record ? findNameOf(before, value) : null;
-      map.put(
+      String referenceName = value instanceof Record ? findNameOf(earlierValues, value) : null;
+      componentMap.put(
           component.getName(),
           referenceName == null ? toPlainValue(value) : Map.of(REFERENCE_KEY, referenceName));
-      before.put(component.getName(), value);
+      earlierValues.put(component.getName(), value);
     }
     if (shape.named()) {
-      map.put(TYPE_KEY, source.getClass().getSimpleName());
+      componentMap.put(TYPE_KEY, source.getClass().getSimpleName());
     }
-    return map;
+    return componentMap;
   }
 
   /**
@@ -75,8 +75,8 @@ public final class RecordMaps {
     return type.cast(readRecord(map, type));
   }
 
-  private static @Nullable String findNameOf(Map<String, Object> before, Object value) {
-    return before.entrySet().stream()
+  private static @Nullable String findNameOf(Map<String, Object> earlierValues, Object value) {
+    return earlierValues.entrySet().stream()
         .filter(entry -> entry.getValue() == value)
         .map(Map.Entry::getKey)
         .findFirst()
@@ -87,7 +87,7 @@ public final class RecordMaps {
     return switch (value) {
       case Record nestedRecord -> write(nestedRecord);
       case Collection<?> collection -> collection.stream().map(RecordMaps::toPlainValue).toList();
-      case Enum<?> constant -> constant.name();
+      case Enum<?> enumConstant -> enumConstant.name();
       case Duration duration -> duration.toNanos();
       case Number number -> number;
       case Boolean flag -> flag;
@@ -100,44 +100,44 @@ public final class RecordMaps {
 
   private static Record readRecord(Map<?, ?> map, Class<?> type) {
     List<RecordComponent> components = SHAPES.get(type).components();
-    Map<String, @Nullable Object> values = new LinkedHashMap<>();
+    Map<String, @Nullable Object> componentValues = new LinkedHashMap<>();
     for (RecordComponent component : components) {
       Object rawValue = map.get(component.getName());
       Object value =
           rawValue instanceof Map<?, ?> nestedMap
                   && nestedMap.get(REFERENCE_KEY) instanceof String referenceName
-              ? values.get(referenceName)
+              ? componentValues.get(referenceName)
               : rawValue == null && type == Policy.class
                   ? componentValue(component, Policy.FASTEST) // the snapshot predates this field
-                  : convert(rawValue, component.getGenericType());
+                  : convertValue(rawValue, component.getGenericType());
       if (value == null && !component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
         throw new IllegalArgumentException(type.getSimpleName() + " is missing " + component);
       }
-      values.put(component.getName(), value);
+      componentValues.put(component.getName(), value);
     }
     Class<?>[] types = components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
     try {
-      return (Record) type.getConstructor(types).newInstance(values.values().toArray());
+      return (Record) type.getConstructor(types).newInstance(componentValues.values().toArray());
     } catch (ReflectiveOperationException | IllegalArgumentException | NullPointerException e) {
       Throwable cause = e instanceof InvocationTargetException ? e.getCause() : e;
       throw new IllegalArgumentException("Invalid " + type.getSimpleName() + ": " + cause, e);
     }
   }
 
-  private static @Nullable Object convert(@Nullable Object rawValue, Type type) {
+  private static @Nullable Object convertValue(@Nullable Object rawValue, Type type) {
     if (type instanceof ParameterizedType collectionType) {
       List<@Nullable Object> elements =
           rawValue instanceof List<?> list
               ? list.stream()
                   .<@Nullable Object>map(
-                      element -> convert(element, collectionType.getActualTypeArguments()[0]))
+                      element -> convertValue(element, collectionType.getActualTypeArguments()[0]))
                   .toList()
               : List.of();
       return collectionType.getRawType() == List.class ? elements : new LinkedHashSet<>(elements);
     }
     return rawValue == null
         ? defaultValue((Class<?>) type)
-        : convertSingle(rawValue, (Class<?>) type);
+        : convertSingleValue(rawValue, (Class<?>) type);
   }
 
   /** Returns the value of a component that an earlier version did not write. */
@@ -154,7 +154,7 @@ public final class RecordMaps {
     return type == long.class ? 0L : null;
   }
 
-  private static Object convertSingle(Object rawValue, Class<?> type) {
+  private static Object convertSingleValue(Object rawValue, Class<?> type) {
     if (rawValue instanceof Map<?, ?> map) {
       return readRecord(map, type.isSealed() ? findSubtype(map, type) : type);
     }

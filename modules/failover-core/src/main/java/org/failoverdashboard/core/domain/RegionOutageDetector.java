@@ -108,18 +108,19 @@ public record RegionOutageDetector(
     if (observed.observations().cluster().nodes().stream().noneMatch(isLost)) {
       return observed;
     }
-    ClusterObservations left =
+    ClusterObservations remainingObservations =
         new ClusterObservations(
             observed.observations().cluster(),
             observed.observations().nodes().stream()
                 .map(node -> isLost.test(node.node()) ? node.lost(failedAtNanos) : node)
                 .toList());
-    return left.primary()
+    return remainingObservations
+        .primary()
         .map(NodeObservations::node)
         .filter(isLost)
         .map(primary -> new Diagnosis(Kind.PRIMARY_DEAD, primary.id(), "supposed"))
-        .map(deadDiagnosis -> new ClusterObserved(left, deadDiagnosis))
-        .orElseGet(() -> new ClusterObserved(left, observed.diagnosis()));
+        .map(deadDiagnosis -> new ClusterObserved(remainingObservations, deadDiagnosis))
+        .orElseGet(() -> new ClusterObserved(remainingObservations, observed.diagnosis()));
   }
 
   /** Whether the region has nodes and none of them responds. */
@@ -220,8 +221,8 @@ public record RegionOutageDetector(
       String location, UnaryOperator<String> locationOf, long sinceNanos, long nowNanos) {
     Map<String, Tally> otherLocations = new LinkedHashMap<>();
     for (ClusterObserved observed : clusters) {
-      Duration interval = observed.observations().cluster().policy().probeInterval();
-      long dueNanos = nowNanos - interval.plus(RESPONSE_GRACE).toNanos();
+      Duration probeInterval = observed.observations().cluster().policy().probeInterval();
+      long dueNanos = nowNanos - probeInterval.plus(RESPONSE_GRACE).toNanos();
       for (NodeObservations node : observed.observations().nodes()) {
         String nodeLocation = locationOf.apply(node.node().region());
         if (!nodeLocation.equals(location) && !node.node().maintenance()) {
@@ -238,16 +239,16 @@ public record RegionOutageDetector(
       return "and there is no node elsewhere to confirm a region outage";
     }
     boolean observedLongEnough = nowNanos - sinceNanos >= MIN_OBSERVATION_TIME.toNanos();
-    String unreachableLocations =
+    String unreachableLocationNames =
         otherLocations.entrySet().stream()
             .filter(tally -> tally.getValue().isUnreachable(observedLongEnough))
             .map(Map.Entry::getKey)
             .sorted()
             .findFirst()
             .orElse(null);
-    if (unreachableLocations != null) {
+    if (unreachableLocationNames != null) {
       return "and "
-          + unreachableLocations
+          + unreachableLocationNames
           + " is not responding either, so this instance may have a network problem";
     }
     return clusters.stream()
@@ -290,13 +291,13 @@ public record RegionOutageDetector(
         || !locationOf.apply(primary.node().region()).equals(location)) {
       return false;
     }
-    long limit = observed.observations().cluster().policy().silenceLimit().toNanos();
+    long limitNanos = observed.observations().cluster().policy().silenceLimit().toNanos();
     long lostAtNanos = primary.unusableSince().orElse(0);
     return primary.unusableSince().isPresent()
         && observed.observations().others().stream()
             .filter(node -> !locationOf.apply(node.node().region()).equals(location))
             .anyMatch(node ->
-                node.current().isPresent() && node.receivedMessageSince(lostAtNanos + limit));
+                node.current().isPresent() && node.receivedMessageSince(lostAtNanos + limitNanos));
   }
 
   private static String formatLocations(Map<String, Long> failureCounts) {

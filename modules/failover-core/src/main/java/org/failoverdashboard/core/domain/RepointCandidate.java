@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RepointCandidate(
     ClusterObservations cluster, NodeObservations standby, NodeObservations primary) {
-  private static final Set<Meaning> DEAD_MEANINGS =
+  private static final Set<Meaning> DEAD_FAILURE_MEANINGS =
       EnumSet.of(Meaning.DEAD_AT_ONCE, Meaning.DEAD_AFTER_SILENCE);
 
   /** Time for an upstream host to reboot, so that intended cascades are preserved. */
@@ -80,18 +80,18 @@ public record RepointCandidate(
   }
 
   private boolean hasSameSystemIdentifier() {
-    return state().inRecovery() && state().systemIdentifier().equals(database());
+    return standbyState().inRecovery() && standbyState().systemIdentifier().equals(database());
   }
 
   private boolean followsPrimary() {
-    Receiver receiver = state().receiver();
+    Receiver receiver = standbyState().receiver();
     return receiver != null && receiver.streaming() && receiver.timeline() >= timeline(primary);
   }
 
   private boolean isFedByPrimary() {
-    Receiver receiver = state().receiver();
+    Receiver receiver = standbyState().receiver();
     return upstreamStandby().isEmpty()
-        && ((receiver != null && isAt(primary.node(), receiver.from()))
+        && ((receiver != null && hasAddress(primary.node(), receiver.from()))
             || cluster.sends(primary, standby));
   }
 
@@ -101,7 +101,7 @@ public record RepointCandidate(
   }
 
   static Optional<Node> upstreamStandby(ClusterObservations cluster, NodeObservations standby) {
-    HostPort from =
+    HostPort senderAddress =
         standby
             .current()
             .map(ServerState::receiver)
@@ -110,7 +110,7 @@ public record RepointCandidate(
             .orElse(null);
     return cluster.others().stream()
         .filter(relay -> !relay.node().equals(standby.node()) && isStreamingStandby(relay))
-        .filter(relay -> isAt(relay.node(), from) || cluster.sends(relay, standby))
+        .filter(relay -> hasAddress(relay.node(), senderAddress) || cluster.sends(relay, standby))
         .map(NodeObservations::node)
         .findFirst();
   }
@@ -123,7 +123,7 @@ public record RepointCandidate(
         .isPresent();
   }
 
-  private static boolean isAt(Node node, @Nullable HostPort address) {
+  private static boolean hasAddress(Node node, @Nullable HostPort address) {
     return node.address().equals(address) || node.replicationAddress().equals(address);
   }
 
@@ -143,52 +143,52 @@ public record RepointCandidate(
    * @param upstream its non-empty {@code primary_conninfo}
    */
   public boolean hasWrongUpstream(ConnectionString upstream, long nowNanos) {
-    boolean leftBehind = state().timeline() < timeline(primary);
+    boolean onEarlierTimeline = standbyState().timeline() < timeline(primary);
     if (isCascade(upstream)) {
-      return leftBehind && hasReplayedLocalWal();
+      return onEarlierTimeline && hasReplayedLocalWal();
     }
-    return leftBehind
-        || matchingNodes(upstream)
+    return onEarlierTimeline
+        || matchingUpstreamNodes(upstream)
             .anyMatch(node ->
-                isLost(node, nowNanos)
+                isUpstreamLost(node, nowNanos)
                     || node.lastKnown().filter(lastState -> !lastState.inRecovery()).isPresent());
   }
 
   /** Whether its configured upstream is another streaming standby. */
   public boolean isCascade(ConnectionString upstream) {
-    return matchingNodes(upstream).anyMatch(RepointCandidate::isStreamingStandby);
+    return matchingUpstreamNodes(upstream).anyMatch(RepointCandidate::isStreamingStandby);
   }
 
   /** A standby connects only after it has replayed its local WAL. */
   private boolean hasReplayedLocalWal() {
-    ReplayProgress replayProgress = state().recovery();
+    ReplayProgress replayProgress = standbyState().recovery();
     return replayProgress == null || replayProgress.complete();
   }
 
   /** Also identifies a failed upstream whose address is spelled differently in the inventory. */
-  private Stream<NodeObservations> matchingNodes(ConnectionString upstream) {
-    List<HostPort> addresses = upstream.addresses();
-    boolean unchanged =
+  private Stream<NodeObservations> matchingUpstreamNodes(ConnectionString upstream) {
+    List<HostPort> upstreamAddresses = upstream.addresses();
+    boolean upstreamUnchanged =
         Optional.ofNullable(standby.lastHeard())
             .map(LastWalMessage::from)
-            .filter(addresses::contains)
+            .filter(upstreamAddresses::contains)
             .isPresent();
     return cluster.others().stream()
         .filter(node -> !node.node().equals(node()))
         .filter(node ->
-            addresses.stream().anyMatch(address -> isAt(node.node(), address))
-                || (unchanged && cluster.sentLast(node, standby)));
+            upstreamAddresses.stream().anyMatch(address -> hasAddress(node.node(), address))
+                || (upstreamUnchanged && cluster.sentLast(node, standby)));
   }
 
-  private boolean isLost(NodeObservations upstreamNode, long nowNanos) {
+  private boolean isUpstreamLost(NodeObservations upstreamNode, long nowNanos) {
     boolean commitsBlocked = stateOf(primary).commitsLackStandbys();
-    Duration limit = commitsBlocked ? BLOCKED_COMMITS_GRACE : RESTART_GRACE;
+    Duration gracePeriod = commitsBlocked ? BLOCKED_COMMITS_GRACE : RESTART_GRACE;
     return (commitsBlocked || !upstreamNode.node().maintenance())
         && upstreamNode
             .failure()
-            .filter(failed -> DEAD_MEANINGS.contains(failed.kind().meaning()))
+            .filter(failed -> DEAD_FAILURE_MEANINGS.contains(failed.kind().meaning()))
             .isPresent()
-        && nowNanos - upstreamNode.unusableSince().orElse(nowNanos) >= limit.toNanos();
+        && nowNanos - upstreamNode.unusableSince().orElse(nowNanos) >= gracePeriod.toNanos();
   }
 
   /**
@@ -201,17 +201,17 @@ public record RepointCandidate(
    * @param ambiguousTimelines timeline IDs that two promotions have used
    */
   public Optional<String> obstacle(Set<Integer> ambiguousTimelines) {
-    int standbyTimeline = state().timeline();
-    String leader = primary.node().name();
+    int standbyTimeline = standbyState().timeline();
+    String primaryName = primary.node().name();
     WalLineage.Fork fork = cluster.fork(standby).orElse(null);
     if (fork != null) {
       return Optional.of(
           "its history diverges from that of %s on timeline %d at %s"
-              .formatted(leader, fork.timeline(), fork.at()));
+              .formatted(primaryName, fork.timeline(), fork.at()));
     }
     if (standbyTimeline > timeline(primary)) {
       return Optional.of(
-          "it is on timeline %d, which %s never was on".formatted(standbyTimeline, leader));
+          "it is on timeline %d, which %s never was on".formatted(standbyTimeline, primaryName));
     }
     if (ambiguousTimelines.contains(standbyTimeline)) {
       return Optional.of("two servers were promoted to its timeline %d".formatted(standbyTimeline));
@@ -220,7 +220,7 @@ public record RepointCandidate(
     return lineageUnknown && standbyTimeline > 1 && standbyTimeline == timeline(primary)
         ? Optional.of(
             "cannot verify that its timeline %d matches that of %s: pg_wal/%08X.history must exist"
-                    .formatted(standbyTimeline, leader, standbyTimeline)
+                    .formatted(standbyTimeline, primaryName, standbyTimeline)
                 + " on both nodes, and reading it requires the REPLICATION attribute")
         : Optional.empty();
   }
@@ -230,7 +230,7 @@ public record RepointCandidate(
    * another promotion is left to an operator.
    */
   public boolean hasDiverged(Set<Integer> ambiguousTimelines) {
-    int standbyTimeline = state().timeline();
+    int standbyTimeline = standbyState().timeline();
     return standbyTimeline < timeline(primary)
         && !ambiguousTimelines.contains(standbyTimeline)
         && cluster.fork(standby).filter(fork -> fork.timeline() == standbyTimeline).isPresent();
@@ -242,7 +242,7 @@ public record RepointCandidate(
    * @param losslessTimelines the timelines that ended without data loss
    */
   public boolean isSafeToRebuild(Set<Integer> losslessTimelines) {
-    return losslessTimelines.contains(state().timeline())
+    return losslessTimelines.contains(standbyState().timeline())
         || cluster.others().stream()
             .flatMap(node -> node.current().stream())
             .anyMatch(this::isHeldByOldPrimary);
@@ -251,12 +251,12 @@ public record RepointCandidate(
   /** Another standby does not count, because it may be rebuilt at the same time. */
   private boolean isHeldByOldPrimary(ServerState other) {
     return !other.inRecovery()
-        && other.systemIdentifier().equals(state().systemIdentifier())
-        && other.timeline() == state().timeline()
-        && other.position().compareTo(state().position()) >= 0;
+        && other.systemIdentifier().equals(standbyState().systemIdentifier())
+        && other.timeline() == standbyState().timeline()
+        && other.position().compareTo(standbyState().position()) >= 0;
   }
 
-  private ServerState state() {
+  private ServerState standbyState() {
     return stateOf(standby);
   }
 

@@ -111,10 +111,10 @@ public final class RuleTable {
                   "unfenced-primary",
                   "a former primary is running alongside the published primary and"
                       + " cannot be fenced",
-                  facts -> facts.isPrimaryWritable() && describeUnfenced(facts).isPresent(),
+                  facts -> facts.isPrimaryWritable() && describeUnfencedPrimary(facts).isPresent(),
                   DecisionOutcome.REFUSE,
                   "writes to it reach no other node, so it must be stopped on its host")
-              .withReason(facts -> describeUnfenced(facts).orElseThrow()),
+              .withReason(facts -> describeUnfencedPrimary(facts).orElseThrow()),
           rule(
                   "first-primary",
                   "the cluster has no published primary, and exactly one node accepts" + " writes",
@@ -400,12 +400,12 @@ public final class RuleTable {
    * @param decision the decision for this snapshot
    */
   public static Optional<Duration> failsOverIn(DecisionSnapshot snapshot, Decision decision) {
-    List<Long> remaining =
+    List<Long> remainingMillis =
         decision.vetoes().stream().map(GuardVeto::passesInMs).filter(Objects::nonNull).toList();
-    if (remaining.isEmpty() || remaining.size() < decision.vetoes().size()) {
+    if (remainingMillis.isEmpty() || remainingMillis.size() < decision.vetoes().size()) {
       return Optional.empty();
     }
-    Duration longestDelay = Duration.ofMillis(Collections.max(remaining) + 1);
+    Duration longestDelay = Duration.ofMillis(Collections.max(remainingMillis) + 1);
     return snapshot.after(longestDelay).decide().outcome() == DecisionOutcome.FAIL_OVER
         ? Optional.of(longestDelay)
         : Optional.empty();
@@ -428,10 +428,10 @@ public final class RuleTable {
   private static Optional<NodeObservations> manuallyPromotedNode(DecisionFacts facts) {
     boolean primaryGone =
         facts.diagnosis() == Kind.PRIMARY_DEAD || facts.diagnosis() == Kind.NO_PRIMARY;
-    boolean overridden =
+    boolean divergenceOverridden =
         ManualFailoverRequest.isOverridden(
             facts.manualRequest(), TimelineDivergence.COMPETING_HISTORIES_RULE);
-    return primaryGone && !overridden
+    return primaryGone && !divergenceOverridden
         ? facts.unpublishedWriters().stream()
             .filter(strayPrimary ->
                 isOnLaterTimeline(facts, strayPrimary)
@@ -444,12 +444,12 @@ public final class RuleTable {
   }
 
   /** Describes a former primary that cannot be fenced and may be accepting writes. */
-  private static Optional<String> describeUnfenced(DecisionFacts facts) {
+  private static Optional<String> describeUnfencedPrimary(DecisionFacts facts) {
     return facts.context().unfenced().stream()
         .flatMap(unfencedNode ->
             facts.snapshot().observations().node(unfencedNode.node()).stream()
                 .filter(node -> node.acceptsWrites() || SuccessorDetector.rejectsProbes(node))
-                .map(node -> describeUnfenced(node, unfencedNode.why())))
+                .map(node -> describeUnfencedPrimary(node, unfencedNode.why())))
         .findFirst()
         .or(() ->
             facts.diagnosedWithoutFailover(Kind.TWO_PRIMARIES)
@@ -458,7 +458,7 @@ public final class RuleTable {
                 : Optional.empty());
   }
 
-  private static String describeUnfenced(NodeObservations formerPrimary, String reason) {
+  private static String describeUnfencedPrimary(NodeObservations formerPrimary, String reason) {
     return formerPrimary.acceptsWrites()
         ? formerPrimary.node().name()
             + " accepts writes alongside the published primary and could not be fenced: "
@@ -555,9 +555,9 @@ public final class RuleTable {
   }
 
   private static String splitBrainRisk(DecisionFacts facts) {
-    String risk = facts.lossRefusal().map(FailoverRefusal::reason).orElse("");
+    String lossRisk = facts.lossRefusal().map(FailoverRefusal::reason).orElse("");
     String fenceFailure = facts.context().hookStatus().fenceFailure();
-    return fenceFailure == null ? risk : fenceFailure + RETRY_SUFFIX + "; " + risk;
+    return fenceFailure == null ? lossRisk : fenceFailure + RETRY_SUFFIX + "; " + lossRisk;
   }
 
   private static boolean isRefusedBy(DecisionFacts facts, String rule) {
@@ -572,7 +572,7 @@ public final class RuleTable {
   }
 
   private static String deadPrimaryReason(DecisionFacts facts) {
-    String next = facts.candidates().getFirst().node().name();
+    String candidateName = facts.candidates().getFirst().node().name();
     DataLoss loss = facts.loss();
     String lossText = loss == null ? "" : "; " + loss.describe();
     String blockedCandidatesText =
@@ -582,7 +582,7 @@ public final class RuleTable {
             .collect(Collectors.joining());
     return facts.snapshot().diagnosis().evidence()
         + "; "
-        + next
+        + candidateName
         + " is the promotion candidate"
         + lossText
         + blockedCandidatesText;

@@ -72,12 +72,12 @@ enum SwitchoverGuard {
                       + " and must not be changed")
               .orElse(null));
 
-  private final String override;
-  private final Function<DecisionSnapshot, @Nullable String> reason;
+  private final String overrideHint;
+  private final Function<DecisionSnapshot, @Nullable String> reasonOf;
 
-  SwitchoverGuard(String override, Function<DecisionSnapshot, @Nullable String> reason) {
-    this.override = override;
-    this.reason = reason;
+  SwitchoverGuard(String overrideHint, Function<DecisionSnapshot, @Nullable String> reasonOf) {
+    this.overrideHint = overrideHint;
+    this.reasonOf = reasonOf;
   }
 
   String id() {
@@ -89,9 +89,9 @@ enum SwitchoverGuard {
   }
 
   private Stream<GuardVeto> veto(DecisionSnapshot snapshot) {
-    String vetoReason = reason.apply(snapshot);
+    String vetoReason = reasonOf.apply(snapshot);
     return vetoReason == null
         ? Stream.empty()
-        : Stream.of(new GuardVeto(id(), vetoReason, override));
+        : Stream.of(new GuardVeto(id(), vetoReason, overrideHint));
   }
 }

@@ -44,16 +44,16 @@ public final class SwitchoverTargets {
    */
   static List<PromotionCandidate> rankStandbys(
       DecisionSnapshot snapshot, @Nullable NodeId requestedTarget, Readiness readiness) {
-    return rank(snapshot, requestedTarget, readiness, false);
+    return rankTargets(snapshot, requestedTarget, readiness, false);
   }
 
   /** Ranks the standbys for a manager that restarts the former primary as a standby at once. */
   static List<PromotionCandidate> withRejoiningPrimary(
       DecisionSnapshot snapshot, @Nullable NodeId requestedTarget) {
-    return rank(snapshot, requestedTarget, Readiness.NO_FINDINGS, true);
+    return rankTargets(snapshot, requestedTarget, Readiness.NO_FINDINGS, true);
   }
 
-  private static List<PromotionCandidate> rank(
+  private static List<PromotionCandidate> rankTargets(
       DecisionSnapshot snapshot,
       @Nullable NodeId requestedTarget,
       Readiness readiness,

@@ -67,7 +67,7 @@ public final class SynchronousQuorumCheck {
    */
   public static Optional<String> whyPromotedWaits(
       DecisionSnapshot snapshot, NodeId promotedId, Collection<Node> otherStandbys) {
-    return describeShortfall(
+    return describeQuorumShortfall(
         snapshot,
         promotedId,
         otherStandbys.stream()
@@ -91,7 +91,7 @@ public final class SynchronousQuorumCheck {
    */
   public static Optional<String> whyPrimaryWaits(DecisionSnapshot snapshot, NodeId primary) {
     ClusterObservations observations = snapshot.observations();
-    return describeShortfall(
+    return describeQuorumShortfall(
         snapshot,
         primary,
         observations.others().stream()
@@ -112,7 +112,7 @@ public final class SynchronousQuorumCheck {
         .collect(Collectors.toSet());
   }
 
-  private static Optional<String> describeShortfall(
+  private static Optional<String> describeQuorumShortfall(
       DecisionSnapshot snapshot, NodeId leader, Collection<Node> followers) {
     ServerState state =
         snapshot.observations().node(leader).flatMap(NodeObservations::current).orElse(null);

@@ -43,8 +43,8 @@ record SynchronousStandbys(
   static SynchronousStandbys of(PreFailoverTopology preFailoverTopology) {
     SynchronousCommitConfig commitConfig = preFailoverTopology.waited();
     SynchronousSetting setting = SynchronousSetting.of(commitConfig.standbyNames());
-    List<String> receivers = lowercaseAll(commitConfig.receivers());
-    List<String> standbys =
+    List<String> receiverNames = lowercaseAll(commitConfig.receivers());
+    List<String> standbyNames =
         lowercaseAll(
             preFailoverTopology.standbys().stream()
                 .map(node -> commitConfig.nameOf(node))
@@ -52,14 +52,14 @@ record SynchronousStandbys(
     Set<String> members = new LinkedHashSet<>(setting.names());
     primaryNames(preFailoverTopology)
         .filter(members::contains)
-        .filter(name -> !receivers.contains(name) && !standbys.contains(name))
+        .filter(name -> !receiverNames.contains(name) && !standbyNames.contains(name))
         .findFirst()
         .ifPresent(members::remove);
     return new SynchronousStandbys(
         ASYNCHRONOUS_LEVELS.contains(commitConfig.level()) ? 0 : setting.needed(),
-        members.stream().mapToInt(name -> receiverCount(name, receivers, standbys)).sum(),
+        members.stream().mapToInt(name -> receiverCount(name, receiverNames, standbyNames)).sum(),
         Set.copyOf(members),
-        members.stream().filter(name -> !standbys.contains(name)).toList(),
+        members.stream().filter(name -> !standbyNames.contains(name)).toList(),
         setting.anyReceiver(),
         commitConfig);
   }

@@ -50,7 +50,7 @@ public final class Failover {
   private final NodeOperations nodeOperations;
   private final FailoverLog failoverLog;
   private final ParallelExecutor executor;
-  private final FailoverListener report;
+  private final FailoverListener listener;
   private final FailoverAdvisor advisor;
   private final StepTimeouts timeouts;
   private final StepAuthorizer stepAuthorizer;
@@ -67,7 +67,7 @@ public final class Failover {
       NodeOperations nodeOperations,
       FailoverLog failoverLog,
       ParallelExecutor parallelExecutor,
-      FailoverListener report,
+      FailoverListener listener,
       FailoverAdvisor failoverAdvisor,
       Time time,
       StepTimeouts stepTimeouts) {
@@ -75,11 +75,11 @@ public final class Failover {
     this.nodeOperations = nodeOperations;
     this.failoverLog = failoverLog;
     this.executor = parallelExecutor;
-    this.report = report;
+    this.listener = listener;
     this.advisor = failoverAdvisor;
     this.timeouts = stepTimeouts;
     this.stepAuthorizer =
-        new StepAuthorizer(claim, failoverLog, report, time, stepTimeouts.intent());
+        new StepAuthorizer(claim, failoverLog, listener, time, stepTimeouts.intent());
     this.formerPrimaryFencer =
         new FormerPrimaryFencer(
             claim.electorate(), nodeOperations, parallelExecutor, stepAuthorizer, time);
@@ -89,7 +89,7 @@ public final class Failover {
             nodeOperations,
             failoverLog,
             stepAuthorizer,
-            report,
+            listener,
             failoverAdvisor,
             stepTimeouts);
     this.hooks = new FailoverHooks(claim, failoverAdvisor, stepAuthorizer, formerPrimaryFencer);
@@ -100,7 +100,7 @@ public final class Failover {
             failoverLog,
             parallelExecutor,
             stepAuthorizer,
-            report,
+            listener,
             stepTimeouts);
   }
 
@@ -122,19 +122,19 @@ public final class Failover {
   public FailoverResult begin(ParallelExecutor.Pending<NodeOperations.Upstream> upstreams)
       throws InterruptedException {
     standbys.usePrefetched(upstreams);
-    String manager =
+    String externalManager =
         upstreams.await().values().stream()
             .filter(upstream -> topology().matchesSystemIdentifier(upstream.database()))
             .map(NodeOperations.Upstream::manager)
             .filter(name -> !name.isEmpty())
             .findFirst()
             .orElse(null);
-    return manager == null
+    return externalManager == null
         ? resume(FailoverProgress.NONE)
         : abandonWithoutRollback(
             null,
             MANAGED_ELSEWHERE_RULE,
-            manager + " is running on the standbys and manages failover");
+            externalManager + " is running on the standbys and manages failover");
   }
 
   /** Loads the progress of a previous attempt. */
@@ -167,7 +167,7 @@ public final class Failover {
           progress.promotingNode().flatMap(id -> topology().cluster().node(id));
       return promotingNode.isPresent()
           ? finishPromotionOf(promotingNode.get())
-          : promoteBest(provenDead);
+          : promoteBestCandidate(provenDead);
     } catch (FailoverLogException logFailure) {
       return new FailoverResult.Suspended(logFailure.reason());
     } finally {
@@ -254,12 +254,12 @@ public final class Failover {
     }
   }
 
-  private FailoverResult promoteBest(boolean provenDead)
+  private FailoverResult promoteBestCandidate(boolean provenDead)
       throws FailoverLogException, InterruptedException {
     if (!hooks.defersSqlFence()) {
       formerPrimaryFencer.tryToFence();
     }
-    detachAll();
+    detachAllStandbys();
     return switch (standbys.selectCandidate(provenDead && !topology().mayLive())) {
       case CandidateSelector.Choice.Refuse refuse when standbys.noneExcluded() ->
           abandon(refuse.rule(), refuse.reason());
@@ -278,7 +278,7 @@ public final class Failover {
     };
   }
 
-  private void detachAll() throws FailoverLogException, InterruptedException {
+  private void detachAllStandbys() throws FailoverLogException, InterruptedException {
     standbys.detachAll(prepareDetach());
   }
 
@@ -309,12 +309,12 @@ public final class Failover {
 
   private void reportFencing(DataLoss loss) {
     if (hooks.hasFenced()) {
-      report.fenced(topology().oldPrimaryName() + " was fenced by the fence command");
+      listener.fenced(topology().oldPrimaryName() + " was fenced by the fence command");
       return;
     }
     List<String> exemptions = topology().waited().asynchronousExemptions();
     if (!loss.isAtRisk() && exemptions.isEmpty()) {
-      report.fenced(
+      listener.fenced(
           "its synchronous standbys are detached, so it cannot acknowledge synchronous commits");
       return;
     }
@@ -324,7 +324,7 @@ public final class Failover {
             : "these do not wait for a standby: " + String.join(", ", exemptions);
     formerPrimaryFencer
         .fencingEvidence()
-        .ifPresentOrElse(report::fenced, () -> report.notFenced(fenceCaveat));
+        .ifPresentOrElse(listener::fenced, () -> listener.notFenced(fenceCaveat));
   }
 
   /** Completes a recorded promotion. No other node may be promoted unless this one fails. */
@@ -343,7 +343,7 @@ public final class Failover {
   FailoverResult finish(Node candidate, @Nullable DataLoss loss)
       throws FailoverLogException, InterruptedException {
     List<Node> followers = standbys.followersOf(candidate);
-    Duration limit = followers.isEmpty() ? timeouts.promote() : FIRST_PROMOTION_TIMEOUT;
+    Duration promotionTimeout = followers.isEmpty() ? timeouts.promote() : FIRST_PROMOTION_TIMEOUT;
     state = state.nextState(Trigger.RECORD_PROMOTION);
     stepAuthorizer.recordIntent(
         Map.of(
@@ -356,22 +356,22 @@ public final class Failover {
     state = state.nextState(Trigger.PROMOTE);
     if (formerPrimaryFencer.wasAttempted()) {
       // The former primary may restart before a promotion with a long replay ends.
-      formerPrimaryFencer.retryFor(limit.plus(timeouts.prove()));
+      formerPrimaryFencer.retryFor(promotionTimeout.plus(timeouts.prove()));
     }
     ParallelExecutor.Pending<Node> pendingRepoints =
         executor.begin(followers, node -> repointFollower(node, candidate));
     try {
-      NodeOperations.Promoted promoted = standbys.promote(candidate, limit);
-      report.promoted(candidate, promoted, loss);
+      NodeOperations.Promoted promoted = standbys.promote(candidate, promotionTimeout);
+      listener.promoted(candidate, promoted, loss);
       firstWriteCheck.verify(
           candidate, followers.stream().filter(standbys::canFollowSoon).toList());
       advisor.onWritable(candidate);
-      publish(candidate, loss != null && loss.isExcluded());
+      publishPrimary(candidate, loss != null && loss.isExcluded());
       hooks.afterPromotion(candidate);
       awaitFollowers(candidate, pendingRepoints, followers);
     } catch (PromotionTimeoutException timeout) {
       pendingRepoints.cancel();
-      recoveryWaitTime = recoveryWaitTime.plus(limit);
+      recoveryWaitTime = recoveryWaitTime.plus(promotionTimeout);
       if (recoveryWaitTime.compareTo(timeouts.promote()) < 0) {
         return replaceStuckCandidate(candidate, loss);
       }
@@ -399,9 +399,9 @@ public final class Failover {
 
   /** Whether the former primary returned during or before this attempt. */
   private boolean isOldPrimaryBack() {
-    boolean wasDead = topology().order() == null && !topology().mayLive();
+    boolean primaryWasDead = topology().order() == null && !topology().mayLive();
     return formerPrimaryFencer.wasFencedAfterReturn()
-        || (wasDead && formerPrimaryFencer.isFenced());
+        || (primaryWasDead && formerPrimaryFencer.isFenced());
   }
 
   /**
@@ -431,14 +431,14 @@ public final class Failover {
    */
   private FailoverResult replaceStuckCandidate(Node stuckCandidate, @Nullable DataLoss loss)
       throws FailoverLogException, InterruptedException {
-    detachAll();
+    detachAllStandbys();
     CandidateSelector.Choice choice = standbys.selectReplacementFor(stuckCandidate);
-    if (choice instanceof CandidateSelector.Choice.Promote next
-        && mayReplace(next, standbys.position(stuckCandidate))
-        && hooks.approve(next.node(), next.loss(), Optional::empty).isEmpty()
+    if (choice instanceof CandidateSelector.Choice.Promote replacement
+        && mayReplaceCandidate(replacement, standbys.position(stuckCandidate))
+        && hooks.approve(replacement.node(), replacement.loss(), Optional::empty).isEmpty()
         && fenceCandidate(stuckCandidate)) {
       standbys.exclude(stuckCandidate);
-      return finish(next.node(), next.loss());
+      return finish(replacement.node(), replacement.loss());
     }
     return finish(stuckCandidate, loss);
   }
@@ -450,19 +450,19 @@ public final class Failover {
    * @param stuckPosition the stuck candidate's position; null if unknown, in which case it may have
    *     left recovery
    */
-  private boolean mayReplace(
-      CandidateSelector.Choice.Promote next, @Nullable StandbyPosition stuckPosition) {
-    StandbyPosition standbyPosition = standbys.position(next.node());
+  private boolean mayReplaceCandidate(
+      CandidateSelector.Choice.Promote replacement, @Nullable StandbyPosition stuckPosition) {
+    StandbyPosition standbyPosition = standbys.position(replacement.node());
     if (stuckPosition == null || standbyPosition == null) {
       return false;
     }
     boolean hasAsMuchWal =
         standbyPosition.timeline() == stuckPosition.timeline()
             && standbyPosition.position().compareTo(stuckPosition.position()) >= 0;
-    boolean unblocked =
+    boolean replayUnblocked =
         standbyPosition.heldUpBy() == null
             || recoveryWaitTime.compareTo(ARCHIVE_FETCH_TIMEOUT) >= 0;
-    return unblocked && (!next.loss().isAtRisk() || hasAsMuchWal);
+    return replayUnblocked && (!replacement.loss().isAtRisk() || hasAsMuchWal);
   }
 
   /** Fences the node, and returns whether the fence took effect before it left recovery. */
@@ -480,14 +480,14 @@ public final class Failover {
   private FailoverResult promoteNextCandidate(Node deadCandidate)
       throws FailoverLogException, InterruptedException {
     standbys.exclude(deadCandidate);
-    return promoteBest(true);
+    return promoteBestCandidate(true);
   }
 
-  private void publish(Node candidate, boolean lossless) throws FailoverLogException {
-    report.intended(FailoverStep.PUBLISH, List.of(candidate));
+  private void publishPrimary(Node candidate, boolean lossless) throws FailoverLogException {
+    listener.intended(FailoverStep.PUBLISH, List.of(candidate));
     failoverLog.publish(claim, candidate, lossless);
     state = state.nextState(Trigger.PUBLISH);
-    report.published(candidate);
+    listener.published(candidate);
   }
 
   private void awaitFollowers(
@@ -496,11 +496,11 @@ public final class Failover {
     formerPrimaryFencer.retryFor(timeouts.follow());
     Collection<Node> streamingNodes = pendingRepoints.await().keySet();
     formerPrimaryFencer.cancel();
-    formerPrimaryFencer.fencingEvidence().ifPresent(report::fenced);
+    formerPrimaryFencer.fencingEvidence().ifPresent(listener::fenced);
     List<Node> missingNodes = new ArrayList<>(followers);
     missingNodes.removeAll(streamingNodes);
     if (firstWriteCheck.verifyAgain(candidate, streamingNodes)) {
-      report.streamingAgain(streamingNodes, missingNodes);
+      listener.streamingAgain(streamingNodes, missingNodes);
     }
   }
 

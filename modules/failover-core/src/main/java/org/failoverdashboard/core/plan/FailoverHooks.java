@@ -36,21 +36,21 @@ final class FailoverHooks {
   private final PreFailoverTopology topology;
   private final FailoverAdvisor advisor;
   private final StepAuthorizer authorizer;
-  private final FormerPrimaryFencer sqlFence;
+  private final FormerPrimaryFencer sqlFencer;
 
-  private boolean fenced;
+  private boolean fencedByCommand;
   private Runnable beforeFailureHook = () -> {};
 
   FailoverHooks(
       FailoverClaim claim,
       FailoverAdvisor advisor,
       StepAuthorizer authorizer,
-      FormerPrimaryFencer sqlFence) {
+      FormerPrimaryFencer sqlFencer) {
     this.claim = claim;
     this.topology = claim.electorate();
     this.advisor = advisor;
     this.authorizer = authorizer;
-    this.sqlFence = sqlFence;
+    this.sqlFencer = sqlFencer;
   }
 
   boolean isConfigured(Hook hook) {
@@ -59,7 +59,7 @@ final class FailoverHooks {
 
   /** Whether the fence command succeeded in this attempt. */
   boolean hasFenced() {
-    return fenced;
+    return fencedByCommand;
   }
 
   /** A switchover never runs the fence command, even if it continues as a failover. */
@@ -97,7 +97,7 @@ final class FailoverHooks {
     if (refusal.isEmpty() && isConfigured(Hook.BEFORE_PROMOTION)) {
       refusal = beforePromotion(candidate).or(guardCheck);
     }
-    if (refusal.isEmpty() && mayFence() && !fenced && loss.splitBrainRisk().isPresent()) {
+    if (refusal.isEmpty() && mayFence() && !fencedByCommand && loss.splitBrainRisk().isPresent()) {
       refusal = runFenceCommand(candidate, loss).or(guardCheck);
     }
     return refusal;
@@ -140,7 +140,7 @@ final class FailoverHooks {
             ? Optional.of(
                 "the fence command was not run, because the primary is in maintenance or was deleted")
             : runHook(Hook.FENCE, Hook.values("node", primary));
-    fenced = error.isEmpty();
+    fencedByCommand = error.isEmpty();
     return error.flatMap(reason ->
         DataLossEstimator.refused(loss, topology, topology.cluster().policy())
             .map(refusal -> new Refusal(FENCE_FAILED_RULE, reason + "; " + refusal.reason())));
@@ -153,31 +153,31 @@ final class FailoverHooks {
 
   private Optional<String> runHook(Hook hook, Map<String, String> hookValues)
       throws FailoverLogException, InterruptedException {
-    Map<String, String> values = new HashMap<>(hookValues);
-    values.put("cluster", topology.cluster().name());
-    values.put("operation", operationName());
-    values.put("incident", claim.incident().toString());
-    values.put("term", Long.toString(claim.term()));
+    Map<String, String> placeholderValues = new HashMap<>(hookValues);
+    placeholderValues.put("cluster", topology.cluster().name());
+    placeholderValues.put("operation", operationName());
+    placeholderValues.put("incident", claim.incident().toString());
+    placeholderValues.put("term", Long.toString(claim.term()));
     topology
         .cluster()
         .node(topology.oldPrimary())
-        .ifPresent(node -> values.putAll(Hook.values("old_primary", node)));
-    AtomicBoolean leader = new AtomicBoolean(true);
+        .ifPresent(node -> placeholderValues.putAll(Hook.values("old_primary", node)));
+    AtomicBoolean stillLeader = new AtomicBoolean(true);
     Optional<String> error =
         advisor
             .hooks()
             .run(
                 hook,
                 claim,
-                values,
+                placeholderValues,
                 () -> {
                   if (hook != Hook.AFTER_FAILURE) {
                     fenceReturnedPrimary();
                   }
-                  leader.set(advisor.isLeader());
-                  return leader.get();
+                  stillLeader.set(advisor.isLeader());
+                  return stillLeader.get();
                 });
-    if (!leader.get()) {
+    if (!stillLeader.get()) {
       throw new FailoverLogException(
           FailoverLogException.Kind.NOT_LEADING,
           "the " + hook.label() + " was canceled, because this instance is no longer the leader");
@@ -187,10 +187,10 @@ final class FailoverHooks {
 
   /** A primary that returns during a slow command must not accept writes that would be lost. */
   private void fenceReturnedPrimary() {
-    if ((claim.target() == null || sqlFence.wasAttempted())
+    if ((claim.target() == null || sqlFencer.wasAttempted())
         && advisor.isResponding(topology.oldPrimary())) {
-      sqlFence.tryToFence();
-      sqlFence.retryFor(SQL_FENCE_RETRY_INTERVAL);
+      sqlFencer.tryToFence();
+      sqlFencer.retryFor(SQL_FENCE_RETRY_INTERVAL);
     }
   }
 

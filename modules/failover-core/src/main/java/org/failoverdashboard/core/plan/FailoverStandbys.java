@@ -36,11 +36,11 @@ final class FailoverStandbys {
   private final FailoverLog failoverLog;
   private final ParallelExecutor executor;
   private final StepAuthorizer authorizer;
-  private final FailoverListener report;
+  private final FailoverListener listener;
   private final StepTimeouts timeouts;
   private final Map<NodeId, String> upstreams = new HashMap<>();
   private final Set<NodeId> mayBeDetached = new HashSet<>();
-  private final Map<NodeStep, String> errors = new ConcurrentHashMap<>();
+  private final Map<NodeStep, String> stepErrors = new ConcurrentHashMap<>();
 
   /** The system identifiers read during this attempt. */
   private final Map<NodeId, String> systemIdentifiers = new ConcurrentHashMap<>();
@@ -57,14 +57,14 @@ final class FailoverStandbys {
       FailoverLog failoverLog,
       ParallelExecutor parallelExecutor,
       StepAuthorizer stepAuthorizer,
-      FailoverListener report,
+      FailoverListener listener,
       StepTimeouts stepTimeouts) {
     this.claim = claim;
     this.nodeOperations = nodeOperations;
     this.failoverLog = failoverLog;
     this.executor = parallelExecutor;
     this.authorizer = stepAuthorizer;
-    this.report = report;
+    this.listener = listener;
     this.timeouts = stepTimeouts;
     this.promotedTimeline = claim.electorate().timeline() + 1;
   }
@@ -94,7 +94,7 @@ final class FailoverStandbys {
 
   void detachAll(Collection<Node> standbys) throws InterruptedException {
     positions.keySet().retainAll(excludedNodes);
-    errors.clear();
+    stepErrors.clear();
     startDetach(standbys).await();
   }
 
@@ -111,7 +111,7 @@ final class FailoverStandbys {
         && primaryStopped
         && excludedNodes.isEmpty()
         && wouldHaveQuorum(refuse.candidates())) {
-      pauseUndetached();
+      pauseUndetachedStandbys();
       choice = CandidateSelector.choose(topology(), positions.values(), excludedNodes);
     }
     if (choice instanceof CandidateSelector.Choice.Refuse refuse) {
@@ -139,7 +139,7 @@ final class FailoverStandbys {
    * towards the quorum. A pause does not survive a restart of the standby. It is therefore a last
    * resort, and never used against a primary that may still be running.
    */
-  private void pauseUndetached() throws InterruptedException {
+  private void pauseUndetachedStandbys() throws InterruptedException {
     List<Node> undetached = topology().standbys().stream().filter(this::detachFailed).toList();
     executor
         .begin(
@@ -191,13 +191,13 @@ final class FailoverStandbys {
   }
 
   private boolean detachFailed(Node standby) {
-    return errors.containsKey(new NodeStep(FailoverStep.CUT, standby.id()));
+    return stepErrors.containsKey(new NodeStep(FailoverStep.CUT, standby.id()));
   }
 
   /** Returns the errors of a step as clauses to append to a message. */
   String describeErrors(FailoverStep step) {
     return topology().standbys().stream()
-        .flatMap(node -> Stream.ofNullable(errors.get(new NodeStep(step, node.id()))))
+        .flatMap(node -> Stream.ofNullable(stepErrors.get(new NodeStep(step, node.id()))))
         .map(error -> "; failed on standby " + error)
         .collect(Collectors.joining());
   }
@@ -235,15 +235,15 @@ final class FailoverStandbys {
     Map<Node, String> now = new LinkedHashMap<>();
     upstreamsByNode.forEach((node, upstream) -> {
       systemIdentifiers.put(node.id(), upstream.database());
-      if (isForeign(node)) {
-        report.failed(FailoverStep.CUT, node, foreignNodeReason(node));
+      if (isForeignNode(node)) {
+        listener.failed(FailoverStep.CUT, node, foreignNodeReason(node));
       } else {
         now.put(node, upstream.connection());
       }
     });
-    for (Map.Entry<Node, String> entry : now.entrySet()) {
-      if (entry.getValue().isEmpty()) {
-        entry.setValue(previousUpstream(entry.getKey()));
+    for (Map.Entry<Node, String> upstreamEntry : now.entrySet()) {
+      if (upstreamEntry.getValue().isEmpty()) {
+        upstreamEntry.setValue(previousUpstream(upstreamEntry.getKey()));
       }
     }
     authorizer.record(
@@ -258,19 +258,19 @@ final class FailoverStandbys {
    * record was lost.
    */
   private String previousUpstream(Node standby) throws FailoverLogException {
-    String before = failoverLog.lastUpstream(standby);
+    String recordedUpstream = failoverLog.lastUpstream(standby);
     return topology()
         .cluster()
         .node(topology().oldPrimary())
-        .filter(_ -> !before.isEmpty())
-        .map(primary -> ConnectionString.pointingTo(before, primary.replicationAddress()))
-        .orElse(before);
+        .filter(_ -> !recordedUpstream.isEmpty())
+        .map(primary -> ConnectionString.pointingTo(recordedUpstream, primary.replicationAddress()))
+        .orElse(recordedUpstream);
   }
 
   /** Whether the node's address now serves a different cluster. */
-  private boolean isForeign(Node node) {
-    String database = systemIdentifiers.get(node.id());
-    return database != null && !topology().matchesSystemIdentifier(database);
+  private boolean isForeignNode(Node node) {
+    String systemId = systemIdentifiers.get(node.id());
+    return systemId != null && !topology().matchesSystemIdentifier(systemId);
   }
 
   private String foreignNodeReason(Node foreignNode) {
@@ -282,12 +282,12 @@ final class FailoverStandbys {
   private <T> T runStep(FailoverStep step, Node node, StepAuthorizer.Effect<T> effect)
       throws NodeOperationException, InterruptedException {
     try {
-      if (!systemIdentifiers.containsKey(node.id()) || isForeign(node)) {
+      if (!systemIdentifiers.containsKey(node.id()) || isForeignNode(node)) {
         authorizer.runStep(step, node, () -> requireSameCluster(node));
       }
       return authorizer.runStep(step, node, effect);
     } catch (NodeOperationException failure) {
-      errors.put(new NodeStep(step, node.id()), failure.reason());
+      stepErrors.put(new NodeStep(step, node.id()), failure.reason());
       throw failure;
     }
   }
@@ -304,7 +304,7 @@ final class FailoverStandbys {
 
   private Node requireSameCluster(Node node) throws NodeOperationException {
     systemIdentifiers.put(node.id(), nodeOperations.upstream(node).database());
-    if (isForeign(node)) {
+    if (isForeignNode(node)) {
       throw new NodeOperationException(false, foreignNodeReason(node));
     }
     return node;
@@ -313,7 +313,7 @@ final class FailoverStandbys {
   /** Starts detaching the standbys, and stores their final positions. */
   ParallelExecutor.Pending<StandbyPosition> startDetach(Collection<Node> standbys) {
     if (!standbys.isEmpty()) {
-      report.intended(FailoverStep.CUT, standbys);
+      listener.intended(FailoverStep.CUT, standbys);
     }
     standbys.forEach(node -> mayBeDetached.add(node.id()));
     return executor.begin(standbys, node -> runStep(FailoverStep.CUT, node, () -> detach(node)));
@@ -321,7 +321,7 @@ final class FailoverStandbys {
 
   /** Detaches one standby and returns its final position. */
   StandbyPosition detachNow(Node standby) throws NodeOperationException, InterruptedException {
-    report.intended(FailoverStep.CUT, List.of(standby));
+    listener.intended(FailoverStep.CUT, List.of(standby));
     mayBeDetached.add(standby.id());
     return authorizer.runStep(FailoverStep.CUT, standby, () -> detach(standby));
   }
@@ -354,7 +354,7 @@ final class FailoverStandbys {
 
   List<Node> possiblyDetached() {
     return topology().standbys().stream()
-        .filter(node -> mayBeDetached.contains(node.id()) && !isForeign(node))
+        .filter(node -> mayBeDetached.contains(node.id()) && !isForeignNode(node))
         .toList();
   }
 
@@ -378,7 +378,7 @@ final class FailoverStandbys {
   List<Node> followersOf(Node candidate) {
     boolean followedExcludedNode = followersOfExcluded.contains(candidate.id());
     return topology().standbys().stream()
-        .filter(node -> upstreams.containsKey(node.id()) && !isForeign(node))
+        .filter(node -> upstreams.containsKey(node.id()) && !isForeignNode(node))
         .filter(node -> !node.equals(candidate) && !excludedNodes.contains(node.id()))
         .filter(node -> followedExcludedNode || !followersOfExcluded.contains(node.id()))
         .toList();

@@ -66,11 +66,11 @@ enum FailoverState {
 
   /** Returns the next state, or throws if the table has no such transition. */
   FailoverState nextState(Trigger trigger) {
-    FailoverState next = transitions().get(trigger);
-    if (next == null) {
+    FailoverState targetState = transitions().get(trigger);
+    if (targetState == null) {
       throw new IllegalStateException(trigger + " is not allowed in failover state " + this);
     }
-    return next;
+    return targetState;
   }
 
   /** Whether the control database has confirmed an intent to promote during this attempt. */

@@ -24,7 +24,7 @@ final class FirstWriteCheck {
   private final NodeOperations nodeOperations;
   private final FailoverLog failoverLog;
   private final StepAuthorizer stepAuthorizer;
-  private final FailoverListener report;
+  private final FailoverListener listener;
   private final FailoverAdvisor advisor;
   private final StepTimeouts stepTimeouts;
   private boolean awaitsStandby;
@@ -34,14 +34,14 @@ final class FirstWriteCheck {
       NodeOperations nodeOperations,
       FailoverLog failoverLog,
       StepAuthorizer stepAuthorizer,
-      FailoverListener report,
+      FailoverListener listener,
       FailoverAdvisor advisor,
       StepTimeouts stepTimeouts) {
     this.claim = claim;
     this.nodeOperations = nodeOperations;
     this.failoverLog = failoverLog;
     this.stepAuthorizer = stepAuthorizer;
-    this.report = report;
+    this.listener = listener;
     this.advisor = advisor;
     this.stepTimeouts = stepTimeouts;
   }
@@ -52,16 +52,16 @@ final class FirstWriteCheck {
    */
   void verify(Node primary, Collection<Node> standbys)
       throws NodeOperationException, FailoverLogException, InterruptedException {
-    Duration delay = checkDelay(primary);
+    Duration startDelay = startDelay(primary);
     if (isCommitAcknowledged(primary, standbys)) {
-      report.writable(primary, delay);
+      listener.writable(primary, startDelay);
       return;
     }
     switch (writeTestCommit(primary, false)) {
-      case ACKNOWLEDGED -> report.writable(primary, delay);
+      case ACKNOWLEDGED -> listener.writable(primary, startDelay);
       case LOCAL -> {
         awaitsStandby = true;
-        report.awaitingStandby(primary);
+        listener.awaitingStandby(primary);
       }
     }
   }
@@ -69,10 +69,10 @@ final class FirstWriteCheck {
   /** Repeats the check after the standbys stream, and returns whether commits are acknowledged. */
   boolean verifyAgain(Node primary, Collection<Node> streamingStandbys)
       throws FailoverLogException, InterruptedException {
-    Duration delay = checkDelay(primary);
+    Duration startDelay = startDelay(primary);
     if (awaitsStandby && isCommitAcknowledged(primary, streamingStandbys)) {
       awaitsStandby = false;
-      report.writable(primary, delay);
+      listener.writable(primary, startDelay);
     }
     if (awaitsStandby) {
       failoverLog.awaitsStandby(claim);
@@ -84,9 +84,9 @@ final class FirstWriteCheck {
    * Returns how much later than a client this check starts its write, for example after waiting for
    * a slow standby or a new leader instance. That time is not part of the outage.
    */
-  private Duration checkDelay(Node primary) {
-    Duration delay = advisor.committingFor(primary.id());
-    return delay.compareTo(NEGLIGIBLE_DELAY) > 0 ? delay : Duration.ZERO;
+  private Duration startDelay(Node primary) {
+    Duration committingTime = advisor.committingFor(primary.id());
+    return committingTime.compareTo(NEGLIGIBLE_DELAY) > 0 ? committingTime : Duration.ZERO;
   }
 
   private boolean isCommitAcknowledged(Node primary, Collection<Node> standbys)

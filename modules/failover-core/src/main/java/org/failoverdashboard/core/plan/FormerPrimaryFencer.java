@@ -32,15 +32,15 @@ final class FormerPrimaryFencer {
   private final ParallelExecutor parallelExecutor;
   private final StepAuthorizer stepAuthorizer;
   private final Time time;
-  private final AtomicReference<@Nullable String> evidence = new AtomicReference<>();
+  private final AtomicReference<@Nullable String> fenceEvidence = new AtomicReference<>();
   private final AtomicBoolean mayBeFenced = new AtomicBoolean();
   private final AtomicBoolean fenced = new AtomicBoolean();
-  private final AtomicBoolean unavailable = new AtomicBoolean();
+  private final AtomicBoolean wasUnavailable = new AtomicBoolean();
   private final AtomicBoolean fencedAfterReturn = new AtomicBoolean();
   private final AtomicBoolean canceled = new AtomicBoolean();
   private final AtomicBoolean retryStarted = new AtomicBoolean();
   private volatile long deadlineNanos;
-  private ParallelExecutor.@Nullable Pending<Node> attempt;
+  private ParallelExecutor.@Nullable Pending<Node> fenceAttempt;
   private ParallelExecutor.@Nullable Pending<Node> retryTask;
 
   FormerPrimaryFencer(
@@ -64,8 +64,8 @@ final class FormerPrimaryFencer {
 
   /** Makes one attempt, in parallel with the detach. */
   void tryToFence() {
-    if (attempt == null) {
-      attempt = parallelExecutor.begin(nodes(), this::fence);
+    if (fenceAttempt == null) {
+      fenceAttempt = parallelExecutor.begin(nodesToFence(), this::fence);
     }
   }
 
@@ -73,7 +73,7 @@ final class FormerPrimaryFencer {
   void retryFor(Duration timeout) {
     deadlineNanos = time.nanoTime() + timeout.toNanos();
     if (!fenced.get() && !retryStarted.getAndSet(true)) {
-      retryTask = parallelExecutor.begin(nodes(), this::retryFence);
+      retryTask = parallelExecutor.begin(nodesToFence(), this::retryFence);
     }
   }
 
@@ -99,8 +99,8 @@ final class FormerPrimaryFencer {
       int terminatedSessions = nodeOperations.fence(formerPrimary);
       mayBeFenced.set(true);
       fenced.set(true);
-      fencedAfterReturn.set(unavailable.get());
-      evidence.set(
+      fencedAfterReturn.set(wasUnavailable.get());
+      fenceEvidence.set(
           allCommitsSynchronous
               ? formerPrimary.name()
                   + " was made read-only, "
@@ -109,9 +109,9 @@ final class FormerPrimaryFencer {
               : null);
       return formerPrimary;
     } catch (NodeOperationException failure) {
-      unavailable.set(true);
+      wasUnavailable.set(true);
       if (failure.gone()) {
-        evidence.compareAndSet(null, formerPrimary.name() + " refuses connections");
+        fenceEvidence.compareAndSet(null, formerPrimary.name() + " refuses connections");
       } else {
         mayBeFenced.set(true);
       }
@@ -125,7 +125,7 @@ final class FormerPrimaryFencer {
 
   /** Whether fencing was attempted, which a switchover never does. */
   boolean wasAttempted() {
-    return attempt != null;
+    return fenceAttempt != null;
   }
 
   /** Whether it was unavailable at first and fenced after it returned. */
@@ -135,7 +135,7 @@ final class FormerPrimaryFencer {
 
   /** Returns the evidence that it cannot acknowledge commits, if any. */
   Optional<String> fencingEvidence() {
-    return Optional.ofNullable(evidence.get());
+    return Optional.ofNullable(fenceEvidence.get());
   }
 
   /** Cancels the background tasks and waits for them. */
@@ -144,17 +144,17 @@ final class FormerPrimaryFencer {
     if (retryTask != null) {
       retryTask.cancel();
     }
-    if (attempt != null) {
-      attempt.cancel();
+    if (fenceAttempt != null) {
+      fenceAttempt.cancel();
     }
   }
 
   /** Returns the nodes to unfence in a rollback. */
   List<Node> nodesToUnfence() {
-    return mayBeFenced.get() ? List.copyOf(nodes()) : List.of();
+    return mayBeFenced.get() ? List.copyOf(nodesToFence()) : List.of();
   }
 
-  private Collection<Node> nodes() {
+  private Collection<Node> nodesToFence() {
     return node.stream().toList();
   }
 }

@@ -36,7 +36,7 @@ final class StepAuthorizer {
 
   private final FailoverClaim claim;
   private final FailoverLog failoverLog;
-  private final FailoverListener report;
+  private final FailoverListener listener;
   private final Time time;
   private final Duration maxIntentAge;
   private final Map<Intent, Long> intentNanos = new ConcurrentHashMap<>();
@@ -47,20 +47,20 @@ final class StepAuthorizer {
   StepAuthorizer(
       FailoverClaim claim,
       FailoverLog failoverLog,
-      FailoverListener report,
+      FailoverListener listener,
       Time time,
       Duration maxIntentAge) {
     this.claim = claim;
     this.failoverLog = failoverLog;
-    this.report = report;
+    this.listener = listener;
     this.time = time;
     this.maxIntentAge = maxIntentAge;
   }
 
   /** Records that these steps are about to be taken; a step on no node is left out. */
-  void recordIntent(Map<FailoverStep, List<Node>> steps) throws FailoverLogException {
+  void recordIntent(Map<FailoverStep, List<Node>> nodesByStep) throws FailoverLogException {
     Map<FailoverStep, List<Node>> nonEmptySteps = new EnumMap<>(FailoverStep.class);
-    steps.forEach((step, nodes) -> {
+    nodesByStep.forEach((step, nodes) -> {
       if (!nodes.isEmpty()) {
         nonEmptySteps.put(step, nodes);
       }
@@ -73,29 +73,29 @@ final class StepAuthorizer {
    * run.
    */
   void recordIntent(
-      Map<FailoverStep, List<Node>> steps, Map<FailoverStep, List<Node>> rollbackSteps)
+      Map<FailoverStep, List<Node>> nodesByStep, Map<FailoverStep, List<Node>> rollbackSteps)
       throws FailoverLogException {
     Map<FailoverStep, List<Node>> allSteps = new EnumMap<>(rollbackSteps);
-    allSteps.putAll(steps);
-    recordIntent(steps, () -> failoverLog.recordIntent(claim, allSteps));
+    allSteps.putAll(nodesByStep);
+    recordIntent(nodesByStep, () -> failoverLog.recordIntent(claim, allSteps));
   }
 
   /** Records an intent with a custom write instead of {@link FailoverLog#recordIntent}. */
-  void recordIntent(Map<FailoverStep, List<Node>> steps, Recording recording)
+  void recordIntent(Map<FailoverStep, List<Node>> nodesByStep, Recording recording)
       throws FailoverLogException {
-    record(steps, recording);
-    steps.forEach(report::intended);
+    record(nodesByStep, recording);
+    nodesByStep.forEach(listener::intended);
   }
 
   /** Only records the intent. The caller reports the steps when they start. */
-  void record(Map<FailoverStep, List<Node>> steps, Recording recording)
+  void record(Map<FailoverStep, List<Node>> nodesByStep, Recording recording)
       throws FailoverLogException {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      long before = time.nanoTime();
+      long startNanos = time.nanoTime();
       runRecording(recording);
-      if (time.nanoTime() - before < maxIntentAge.toNanos()) {
-        steps.forEach((step, nodes) ->
-            nodes.forEach(node -> intentNanos.put(new Intent(step, node.id()), before)));
+      if (time.nanoTime() - startNanos < maxIntentAge.toNanos()) {
+        nodesByStep.forEach((step, nodes) ->
+            nodes.forEach(node -> intentNanos.put(new Intent(step, node.id()), startNanos)));
         return;
       }
     }
@@ -128,7 +128,7 @@ final class StepAuthorizer {
       renewIntent(step, node);
       return effect.take();
     } catch (NodeOperationException failure) {
-      report.failed(step, node, failure.reason());
+      listener.failed(step, node, failure.reason());
       throw failure;
     }
   }
@@ -153,7 +153,7 @@ final class StepAuthorizer {
 
   /** Records the intent again, to confirm that this instance still holds the lease. */
   void confirmIntent(FailoverStep step, Node node) throws FailoverLogException {
-    Map<FailoverStep, List<Node>> steps = Map.of(step, List.of(node));
-    record(steps, () -> failoverLog.recordIntent(claim, steps));
+    Map<FailoverStep, List<Node>> nodesByStep = Map.of(step, List.of(node));
+    record(nodesByStep, () -> failoverLog.recordIntent(claim, nodesByStep));
   }
 }

@@ -42,14 +42,14 @@ public final class Switchover {
   private final Node primary;
   private final Node target;
   private final NodeOperations nodeOperations;
-  private final SwitchoverListener report;
+  private final SwitchoverListener listener;
   private final Failover failover;
   private final Time time;
   private SlotHandover slots = SlotHandover.NONE;
   private PrimaryShutdown shutdown = PrimaryShutdown.NONE;
   private Runnable resumeClients = () -> {};
   private boolean quiescing;
-  private boolean released;
+  private boolean primaryReleased;
 
   /**
    * @param failover executes the shared steps under the same claim
@@ -59,14 +59,14 @@ public final class Switchover {
       FailoverClaim claim,
       Node target,
       NodeOperations nodeOperations,
-      SwitchoverListener report,
+      SwitchoverListener listener,
       Failover failover,
       Time time) {
     this.claim = claim;
     this.primary = topology().cluster().node(topology().oldPrimary()).orElseThrow();
     this.target = target;
     this.nodeOperations = nodeOperations;
-    this.report = report;
+    this.listener = listener;
     this.failover = failover;
     this.time = time;
   }
@@ -109,7 +109,7 @@ public final class Switchover {
       return quiesceAndPromote(standbys);
     } catch (FailoverLogException logFailure) {
       return quiescing && !failover.state().isPromotionRecorded()
-          ? releaseUnrecorded(standbys, logFailure.reason())
+          ? releasePrimaryUnrecorded(standbys, logFailure.reason())
           : new FailoverResult.Suspended(logFailure.reason());
     }
   }
@@ -140,10 +140,10 @@ public final class Switchover {
    * Releases the primary while the control database is unavailable. If the promotion may have been
    * recorded, the target is reattached first, so that {@link NodeOperations#promote} refuses it.
    */
-  private FailoverResult releaseUnrecorded(List<Node> standbys, String reason)
+  private FailoverResult releasePrimaryUnrecorded(List<Node> standbys, String reason)
       throws InterruptedException {
     FailoverResult suspendedResult = new FailoverResult.Suspended(reason, reason);
-    if (!released && !failover.isLeader()) {
+    if (!primaryReleased && !failover.isLeader()) {
       return suspendedResult;
     }
     List<Node> detachedStandbys = new ArrayList<>(standbys);
@@ -156,10 +156,10 @@ public final class Switchover {
           return suspendedResult;
         }
       }
-      if (!released) {
-        releaseNow();
+      if (!primaryReleased) {
+        releasePrimaryNow();
       }
-      report.released(primary, reason);
+      listener.released(primary, reason);
       failover.restoreUnrecorded(detachedStandbys);
       return suspendedResult;
     } catch (NodeOperationException failure) {
@@ -176,10 +176,10 @@ public final class Switchover {
     List<Node> otherStandbys = standbys.stream().filter(node -> !node.equals(target)).toList();
     ParallelExecutor.Pending<StandbyPosition> pendingDetach =
         failover.standbys().startDetach(otherStandbys);
-    Lsn end;
+    Lsn endLsn;
     try {
-      end = quiescePrimary();
-      report.quiesced(primary, end);
+      endLsn = quiescePrimary();
+      listener.quiesced(primary, endLsn);
     } catch (NodeOperationException failure) {
       pendingDetach.await();
       return rollBack("not-quiesced", failure.reason());
@@ -193,7 +193,7 @@ public final class Switchover {
     }
     Collection<StandbyPosition> detachedPositions = pendingDetach.await().values();
     return otherStandbys.isEmpty() && !hadConsumers
-        ? catchUpAndPromote(end)
+        ? catchUpAndPromote(endLsn)
         : rereadPositionAndPromote(detachedPositions);
   }
 
@@ -203,14 +203,14 @@ public final class Switchover {
    */
   private FailoverResult rereadPositionAndPromote(Collection<StandbyPosition> otherPositions)
       throws FailoverLogException, InterruptedException {
-    Lsn end;
+    Lsn endLsn;
     try {
       endRemainingSenders(otherPositions);
-      end = quiescePrimary();
+      endLsn = quiescePrimary();
     } catch (NodeOperationException failure) {
       return rollBack("not-quiesced", failure.reason());
     }
-    return catchUpAndPromote(end);
+    return catchUpAndPromote(endLsn);
   }
 
   /** A standby with blocked replay keeps receiving until the primary ends the connection. */
@@ -232,12 +232,12 @@ public final class Switchover {
     }
   }
 
-  private FailoverResult catchUpAndPromote(Lsn end)
+  private FailoverResult catchUpAndPromote(Lsn endLsn)
       throws FailoverLogException, InterruptedException {
     try {
-      catchUp(end);
+      catchUpTarget(endLsn);
     } catch (NodeOperationException failure) {
-      report.failed(FailoverStep.QUIESCE, target, failure.reason());
+      listener.failed(FailoverStep.QUIESCE, target, failure.reason());
       return rollBack("target-behind", failure.reason());
     }
     try {
@@ -247,25 +247,25 @@ public final class Switchover {
       }
     } catch (NodeOperationException failure) {
       // A failing host must not prevent the switchover from it.
-      report.failed(FailoverStep.QUIESCE, primary, failure.reason());
+      listener.failed(FailoverStep.QUIESCE, primary, failure.reason());
     }
-    return detachAndPromote(end);
+    return detachAndPromote(endLsn);
   }
 
-  private void catchUp(Lsn end)
+  private void catchUpTarget(Lsn endLsn)
       throws NodeOperationException, FailoverLogException, InterruptedException {
     long startNanos = time.nanoTime();
-    Lsn targetLsn = nodeOperations.catchUp(target, end, INTENT_RENEWAL_INTERVAL);
-    for (int intervals = 1; targetLsn.compareTo(end) < 0; intervals++) {
-      Duration elapsed = elapsedWait(startNanos, intervals);
+    Lsn targetLsn = nodeOperations.catchUp(target, endLsn, INTENT_RENEWAL_INTERVAL);
+    for (int intervalCount = 1; targetLsn.compareTo(endLsn) < 0; intervalCount++) {
+      Duration elapsed = elapsedWait(startNanos, intervalCount);
       if (elapsed.compareTo(CATCH_UP_TIMEOUT) >= 0) {
         throw new NodeOperationException(
             false,
             "%s holds WAL up to %s after %d ms, and the primary's ends at %s"
-                .formatted(target.name(), targetLsn, elapsed.toMillis(), end));
+                .formatted(target.name(), targetLsn, elapsed.toMillis(), endLsn));
       }
       failover.authorizer().confirmIntent(FailoverStep.QUIESCE, primary);
-      targetLsn = nodeOperations.catchUp(target, end, INTENT_RENEWAL_INTERVAL);
+      targetLsn = nodeOperations.catchUp(target, endLsn, INTENT_RENEWAL_INTERVAL);
     }
   }
 
@@ -285,7 +285,7 @@ public final class Switchover {
             () -> nodeOperations.quiesce(primary, claim.term(), QUIESCE_TIMEOUT));
   }
 
-  private FailoverResult detachAndPromote(Lsn end)
+  private FailoverResult detachAndPromote(Lsn endLsn)
       throws FailoverLogException, InterruptedException {
     StandbyPosition position;
     try {
@@ -293,7 +293,7 @@ public final class Switchover {
     } catch (NodeOperationException failure) {
       return rollBack("target-lost", failure.reason());
     }
-    String lossReason = findLossReason(position, end);
+    String lossReason = findLossReason(position, endLsn);
     if (lossReason != null) {
       return rollBack("target-lost", target.name() + " " + lossReason);
     }
@@ -302,7 +302,7 @@ public final class Switchover {
           "target-held-up",
           target.name() + " would not accept writes soon: " + position.heldUpBy());
     }
-    report.fenced(primary.name() + " is read-only and no longer acknowledges commits");
+    listener.fenced(primary.name() + " is read-only and no longer acknowledges commits");
     return failover.finish(target, estimateDataLoss());
   }
 
@@ -311,10 +311,10 @@ public final class Switchover {
       throws NodeOperationException, FailoverLogException, InterruptedException {
     StandbyPosition position = failover.standbys().detachNow(target);
     long startNanos = time.nanoTime();
-    for (int intervals = 0;
+    for (int intervalCount = 0;
         position.staysInRecovery()
-            && elapsedWait(startNanos, intervals).compareTo(BLOCKED_REPLAY_TIMEOUT) < 0;
-        intervals++) {
+            && elapsedWait(startNanos, intervalCount).compareTo(BLOCKED_REPLAY_TIMEOUT) < 0;
+        intervalCount++) {
       failover.authorizer().confirmIntent(FailoverStep.QUIESCE, primary);
       position = nodeOperations.awaitPromotable(position, INTENT_RENEWAL_INTERVAL);
     }
@@ -328,7 +328,7 @@ public final class Switchover {
   }
 
   /** Returns why the target may lack acknowledged commits, or null. */
-  private @Nullable String findLossReason(StandbyPosition standbyPosition, Lsn end) {
+  private @Nullable String findLossReason(StandbyPosition standbyPosition, Lsn endLsn) {
     if (standbyPosition.receivesFrom() != null) {
       return "still receives WAL from %s after it was detached"
           .formatted(standbyPosition.receivesFrom());
@@ -337,10 +337,10 @@ public final class Switchover {
       return "is on timeline %d, and %s on %d"
           .formatted(standbyPosition.timeline(), primary.name(), topology().timeline());
     }
-    return standbyPosition.position().compareTo(end) >= 0
+    return standbyPosition.position().compareTo(endLsn) >= 0
         ? null
         : "was detached at %s, but the WAL of %s ends at %s"
-            .formatted(standbyPosition.position(), primary.name(), end);
+            .formatted(standbyPosition.position(), primary.name(), endLsn);
   }
 
   /**
@@ -351,10 +351,10 @@ public final class Switchover {
       throws FailoverLogException, InterruptedException {
     try {
       if (quiescing && failover.isLeader()) {
-        releaseNow();
+        releasePrimaryNow();
       } else {
         failover.authorizer().recordIntent(Map.of(FailoverStep.RELEASE, List.of(primary)));
-        failover.authorizer().runStep(FailoverStep.RELEASE, primary, this::release);
+        failover.authorizer().runStep(FailoverStep.RELEASE, primary, this::releasePrimary);
       }
     } catch (NodeOperationException failure) {
       return new FailoverResult.Suspended(reason + "; " + failure.reason(), reason);
@@ -365,27 +365,27 @@ public final class Switchover {
         .hooks()
         .setBeforeFailureHook(() -> {
           resumeClients.run();
-          report.released(primary, reason);
+          listener.released(primary, reason);
         });
-    FailoverResult end = failover.rollBack(rule, reason);
-    if (end instanceof FailoverResult.Suspended suspended) {
+    FailoverResult rollbackResult = failover.rollBack(rule, reason);
+    if (rollbackResult instanceof FailoverResult.Suspended suspended) {
       return new FailoverResult.Suspended(suspended.reason(), reason);
     }
-    report.released(primary, reason);
-    return end;
+    listener.released(primary, reason);
+    return rollbackResult;
   }
 
-  private void releaseNow() throws NodeOperationException {
-    report.intended(FailoverStep.RELEASE, List.of(primary));
+  private void releasePrimaryNow() throws NodeOperationException {
+    listener.intended(FailoverStep.RELEASE, List.of(primary));
     try {
-      released = release();
+      primaryReleased = releasePrimary();
     } catch (NodeOperationException failure) {
-      report.failed(FailoverStep.RELEASE, primary, failure.reason());
+      listener.failed(FailoverStep.RELEASE, primary, failure.reason());
       throw failure;
     }
   }
 
-  private boolean release() throws NodeOperationException {
+  private boolean releasePrimary() throws NodeOperationException {
     nodeOperations.release(primary, claim.term());
     return true;
   }

@@ -42,11 +42,11 @@ final class HbaRules {
   static boolean rejectsStandby(
       ReadinessContext context, ServerInspection leader, ServerInspection other) {
     List<Fact> rules = leader.all(Kind.REPLICATION_RULE).toList();
-    List<String> from = sourceAddresses(context, other);
+    List<String> sourceAddresses = sourceAddresses(context, other);
     return leader != other
         && !rules.isEmpty()
-        && !from.isEmpty()
-        && from.stream().noneMatch(address -> acceptsAddress(rules, address));
+        && !sourceAddresses.isEmpty()
+        && sourceAddresses.stream().noneMatch(address -> acceptsAddress(rules, address));
   }
 
   /**
@@ -54,7 +54,7 @@ final class HbaRules {
    * candidate rejects all of them.
    */
   static Stream<Hit> findRejectedClients(ReadinessContext context) {
-    List<String> clients =
+    List<String> clientAddresses =
         context
             .primaryFacts(Kind.CLIENT)
             .map(Fact::name)
@@ -65,17 +65,17 @@ final class HbaRules {
         .flatMap(standby -> {
           List<Fact> rules = standby.all(Kind.CLIENT_RULE).toList();
           List<String> rejectedClients =
-              clients.stream()
+              clientAddresses.stream()
                   .filter(from -> !rules.isEmpty() && !acceptsAddress(rules, from))
                   .toList();
-          boolean next =
+          boolean isBestCandidate =
               context
                   .lost()
                   .bestCandidate()
                   .filter(it -> it.node().equals(standby.node()))
                   .isPresent();
           Optional<Node> affectedNode =
-              next && rejectedClients.size() == clients.size()
+              isBestCandidate && rejectedClients.size() == clientAddresses.size()
                   ? Optional.empty()
                   : Optional.of(standby.node());
           return rejectedClients.isEmpty()
@@ -92,11 +92,11 @@ final class HbaRules {
   }
 
   private static List<String> sourceAddresses(ReadinessContext context, ServerInspection standby) {
-    List<String> names = standby.all(Kind.RECEIVER).map(Fact::name).toList();
+    List<String> receiverNames = standby.all(Kind.RECEIVER).map(Fact::name).toList();
     return context
         .respondingServers()
         .flatMap(server -> server.all(Kind.SENDER))
-        .filter(sender -> names.contains(sender.name()) && !sender.more().isEmpty())
+        .filter(sender -> receiverNames.contains(sender.name()) && !sender.more().isEmpty())
         .map(Fact::more)
         .distinct()
         .toList();

@@ -111,11 +111,11 @@ public record OwnershipResolver(
    * is running.
    */
   public List<ServerInspection> idleServers() {
-    boolean fenced =
+    boolean anyServerFenced =
         respondingServers()
             .map(server -> server.setting("synchronous_standby_names"))
             .anyMatch(FencingStandbyNames::isFencingValue);
-    boolean inactive = isOwnedHere() && !isMonitorOnly() && !title.acting() && !fenced;
+    boolean inactive = isOwnedHere() && !isMonitorOnly() && !title.acting() && !anyServerFenced;
     return inactive
         ? respondingServers().filter(server -> !server.node().maintenance()).toList()
         : List.of();
@@ -180,10 +180,10 @@ public record OwnershipResolver(
             .filter(server -> !server.inRecovery() && termOn(server, cluster) > cluster.term())
             .sorted(byRecency.reversed())
             .toList();
-    boolean ambiguous =
+    boolean primaryAmbiguous =
         newerPrimaries.size() > 1
             && byRecency.compare(newerPrimaries.get(0), newerPrimaries.get(1)) == 0;
-    return ambiguous ? Optional.empty() : newerPrimaries.stream().findFirst();
+    return primaryAmbiguous ? Optional.empty() : newerPrimaries.stream().findFirst();
   }
 
   /** Returns the term in this installation's marker on that server; 0 if there is none. */

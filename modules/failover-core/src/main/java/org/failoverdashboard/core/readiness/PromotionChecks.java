@@ -107,7 +107,7 @@ final class PromotionChecks {
               "restore-command-missing",
               FORBIDS_BOTH,
               "a standby's restore_command calls a missing executable",
-              missingProgram("restore_command"),
+              missingProgramHits("restore_command"),
               "{node} would shut down when the primary fails: its restore_command calls"
                   + " {value}, which does not exist.",
               "Install the executable, or remove the command and reload (restart before"
@@ -117,7 +117,7 @@ final class PromotionChecks {
               "end-command-missing",
               FORBIDS_BOTH,
               "a standby's recovery_end_command calls a missing executable",
-              missingProgram("recovery_end_command"),
+              missingProgramHits("recovery_end_command"),
               "{node} would shut down on promotion: its recovery_end_command calls"
                   + " {value}, which does not exist.",
               "Install the executable, or remove the command and reload.",
@@ -164,7 +164,7 @@ final class PromotionChecks {
 
   private PromotionChecks() {}
 
-  private static Function<ReadinessContext, Stream<Hit>> missingProgram(String command) {
+  private static Function<ReadinessContext, Stream<Hit>> missingProgramHits(String command) {
     return context ->
         hitsOnAllServers(Kind.MISSING_PROGRAM)
             .apply(context)

@@ -242,12 +242,12 @@ final class ProtectionChecks {
 
   /** Returns the role or database that owns the setting, in ALTER syntax. */
   private static String settingOwner(ServerInspection server, Fact setting) {
-    String role = "ROLE " + server.firstFact(Kind.SERVER).map(Fact::more).orElse("");
+    String roleClause = "ROLE " + server.firstFact(Kind.SERVER).map(Fact::more).orElse("");
     String database = "DATABASE " + server.firstFact(Kind.DATABASE).map(Fact::name).orElse("");
     return switch (setting.more()) {
       case "database" -> database;
-      case "database user" -> role + " IN " + database;
-      default -> role;
+      case "database user" -> roleClause + " IN " + database;
+      default -> roleClause;
     };
   }
 
@@ -282,19 +282,19 @@ final class ProtectionChecks {
   private static Stream<String> describeDifferences(
       Set<String> listedNames, Set<String> currentNames) {
     return Stream.concat(
-        subtract(currentNames, listedNames).map(name -> name + " is not listed"),
-        subtract(listedNames, currentNames)
+        subtractNames(currentNames, listedNames).map(name -> name + " is not listed"),
+        subtractNames(listedNames, currentNames)
             .map(name -> name + " is listed but cannot be promoted"));
   }
 
-  private static Stream<String> subtract(Set<String> names, Set<String> excludedNames) {
+  private static Stream<String> subtractNames(Set<String> names, Set<String> excludedNames) {
     return new TreeSet<>(names).stream().filter(name -> !excludedNames.contains(name));
   }
 
   private static String suggestControlRegion(DeploymentFacts deployment) {
-    String region = deployment.betterControlRegion();
-    return region == null
+    String betterRegion = deployment.betterControlRegion();
+    return betterRegion == null
         ? ""
-        : " Region " + region + " has fewer primaries and is a better place for it.";
+        : " Region " + betterRegion + " has fewer primaries and is a better place for it.";
   }
 }

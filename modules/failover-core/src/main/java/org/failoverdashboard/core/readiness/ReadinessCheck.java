@@ -63,7 +63,7 @@ record ReadinessCheck(
       return new Hit(Optional.empty(), name, value);
     }
 
-    private String format(String text) {
+    private String formatMessage(String text) {
       return fillPlaceholders(text, name, value);
     }
 
@@ -85,20 +85,20 @@ record ReadinessCheck(
   }
 
   private Finding createFinding(ReadinessContext context, List<Hit> nodeHits) {
-    Hit first = nodeHits.getFirst();
-    String names = joinDistinct(nodeHits, Hit::name);
-    String values = joinDistinct(nodeHits, Hit::value);
+    Hit firstHit = nodeHits.getFirst();
+    String joinedNames = joinDistinct(nodeHits, Hit::name);
+    String joinedValues = joinDistinct(nodeHits, Hit::value);
     return new Finding(
         id,
-        severityOf(context, first),
-        first.node().map(Node::name).orElse(null),
-        first.fillPlaceholders(consequence, names, values),
-        first.fillPlaceholders(
-            remedy.replace("{address}", context.primaryAddress()), names, values),
+        severityOf(context, firstHit),
+        firstHit.node().map(Node::name).orElse(null),
+        firstHit.fillPlaceholders(consequence, joinedNames, joinedValues),
+        firstHit.fillPlaceholders(
+            remedy.replace("{address}", context.primaryAddress()), joinedNames, joinedValues),
         statement == null
             ? null
             : nodeHits.stream()
-                .map(hit -> hit.format(statement))
+                .map(hit -> hit.formatMessage(statement))
                 .distinct()
                 .collect(joining(";\n", "", ";")));
   }

@@ -41,7 +41,7 @@ record ReadinessContext(
     ReadinessContext context =
         new ReadinessContext(
             snapshot, predictFailover(snapshot), Set.of(), deploymentFacts, ownership, List.of());
-    Set<NodeId> undetachable =
+    Set<NodeId> undetachableStandbys =
         ReadinessTable.CHECKS.stream()
             .filter(row -> Readiness.preventsDetach(row.id()))
             .flatMap(row -> row.hits().apply(context))
@@ -49,7 +49,7 @@ record ReadinessContext(
             .map(Node::id)
             .filter(id -> !id.equals(context.cluster().primary()))
             .collect(Collectors.toSet());
-    return undetachable.isEmpty() ? context : context.withoutStandbys(undetachable);
+    return undetachableStandbys.isEmpty() ? context : context.withoutStandbys(undetachableStandbys);
   }
 
   private static Decision predictFailover(DecisionSnapshot snapshot) {
@@ -139,11 +139,11 @@ record ReadinessContext(
   }
 
   static Optional<String> refusalReason(Decision decision) {
-    boolean temporary =
+    boolean refusalIsTemporary =
         decision.rule().equals("failover-running")
             || (decision.rule().equals("vetoed")
                 && decision.vetoes().stream().allMatch(veto -> veto.passesInMs() != null));
-    return decision.outcome() == DecisionOutcome.FAIL_OVER || temporary
+    return decision.outcome() == DecisionOutcome.FAIL_OVER || refusalIsTemporary
         ? Optional.empty()
         : Optional.of(decision.reason());
   }
@@ -187,8 +187,8 @@ record ReadinessContext(
             .filter(
                 standby -> standby.firstFact(Kind.RECEIVER).isPresent() && !isCascading(standby))
             .toList();
-    boolean managed = primary().isPresent() && !acts.isMonitorOnly();
-    return managed && directStandbys.size() == 1 && standbys().anyMatch(this::isCascading)
+    boolean clusterManaged = primary().isPresent() && !acts.isMonitorOnly();
+    return clusterManaged && directStandbys.size() == 1 && standbys().anyMatch(this::isCascading)
         ? Optional.of(directStandbys.getFirst())
         : Optional.empty();
   }

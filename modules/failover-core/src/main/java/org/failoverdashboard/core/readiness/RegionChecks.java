@@ -43,7 +43,7 @@ final class RegionChecks {
               "synchronous-goal-unmet",
               WORTH_KNOWING,
               "the primary acknowledges commits without a standby that meets the synchronous goal",
-              RegionChecks::findUnmetGoal,
+              RegionChecks::findUnmetQuorumGoal,
               "{node} acknowledges commits without {name}. No lossless failover is possible if {value} fails.",
               "Restore an eligible standby. It must stream directly from the primary, with its node name as application_name. It becomes synchronous once it has caught up."),
           new ReadinessCheck(
@@ -78,13 +78,13 @@ final class RegionChecks {
 
   private static boolean confirmsLocally(ReadinessContext context, ServerInspection primary) {
     SynchronousSetting setting = SynchronousCommitFindings.synchronousSetting(primary);
-    long localStandbys =
+    long localStandbyCount =
         context.snapshot().observations().others().stream()
             .filter(it ->
                 it.node().region().equals(primary.node().region())
                     && setting.counts(it.receiverName()))
             .count();
-    return localStandbys >= ReadinessContext.requiredStandbyCount(primary);
+    return localStandbyCount >= ReadinessContext.requiredStandbyCount(primary);
   }
 
   /** Other checks report a failover that is refused even if only the primary fails. */
@@ -111,7 +111,7 @@ final class RegionChecks {
   }
 
   /** Uses the record too, because it changes first and its change triggers the checks. */
-  private static Stream<Hit> findUnmetGoal(ReadinessContext context) {
+  private static Stream<Hit> findUnmetQuorumGoal(ReadinessContext context) {
     Cluster cluster = context.cluster();
     SynchronousQuorum quorum = cluster.quorum();
     return context.primary().stream()
@@ -144,12 +144,12 @@ final class RegionChecks {
     return context
         .respondingServers()
         .filter(server -> {
-          String names =
+          String standbyNames =
               FencingStandbyNames.withoutFence(
                   server.setting(SynchronousCommitFindings.STANDBY_NAMES_SETTING));
           return !context.acts().isMonitorOnly()
-              && !names.isBlank()
-              && ManagedStandbyNames.isManaged(names) != managesStandbys;
+              && !standbyNames.isBlank()
+              && ManagedStandbyNames.isManaged(standbyNames) != managesStandbys;
         })
         .map(server ->
             Hit.onServer(

@@ -189,14 +189,14 @@ final class RejoinChecks {
 
   /** Says when a former primary that cannot be rewound is copied, and how large the copy is. */
   private static String describeCopyRisk(ReadinessContext context) {
-    String size =
+    String dataSizeText =
         context
             .primary()
             .flatMap(it -> it.numericValue(Kind.DATA_SIZE))
             .map(bytes -> " (about " + UnitFormat.bytes(bytes) + ")")
             .orElse("");
     return "a full copy"
-        + size
+        + dataSizeText
         + (context.equipment().stopsPrimary()
             ? " after a failover, or after a switchover in which rejoin.sh cannot stop it"
             : " after a failover or switchover");
@@ -221,12 +221,12 @@ final class RejoinChecks {
   }
 
   private static String retentionRemedy(ReadinessContext context, ServerInspection server) {
-    String size =
+    String minimumSizeText =
         "at least "
             + UnitFormat.bytes(server.numericValue("max_wal_size") << 20)
             + " if the disk has room.";
     if (WalRetentionRules.isSetByUser(server) || !context.acts().isOwnedHere()) {
-      return "Set wal_keep_size on these nodes to " + size;
+      return "Set wal_keep_size on these nodes to " + minimumSizeText;
     }
     return server
             .missingPrivileges(WalRetentionRules.PRIVILEGE)
@@ -234,7 +234,7 @@ final class RejoinChecks {
             .findFirst()
             .orElse("")
         + "Set the policy's WAL retention to "
-        + size;
+        + minimumSizeText;
   }
 
   private static Stream<Hit> findUncountedRejoins(ReadinessContext context) {

@@ -255,8 +255,8 @@ public record ServerInspection(
 
   /** A setting that is a number; 0 where there is none. */
   long numericValue(String name) {
-    String value = setting(name);
-    return value.isEmpty() ? 0 : Long.parseLong(value);
+    String settingValue = setting(name);
+    return settingValue.isEmpty() ? 0 : Long.parseLong(settingValue);
   }
 
   /** Of a fact that is a number. */

@@ -88,7 +88,7 @@ final class StandbyFindings {
 
   /** Reports a cluster-wide finding if every candidate is affected. */
   static Stream<Hit> findFatalCommands(ReadinessContext context) {
-    boolean allAffected =
+    boolean allStandbysAffected =
         context
             .promotionAllowedStandbys()
             .allMatch(it -> it.firstFact(Kind.FATAL_COMMAND).isPresent());
@@ -99,7 +99,7 @@ final class StandbyFindings {
                 .all(Kind.FATAL_COMMAND)
                 .map(command ->
                     new Hit(
-                        allAffected ? Optional.empty() : Optional.of(standby.node()),
+                        allStandbysAffected ? Optional.empty() : Optional.of(standby.node()),
                         standby.node().name(),
                         command.name())));
   }

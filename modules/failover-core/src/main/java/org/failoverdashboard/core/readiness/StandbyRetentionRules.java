@@ -25,7 +25,7 @@ public final class StandbyRetentionRules {
   private final List<ServerInspection> servers;
   private final Map<NodeId, String> slotNames;
   private final Readiness previous;
-  private final Readiness current;
+  private final Readiness currentReadiness;
 
   /**
    * @param slotNames the stored slot names, for standbys that this instance has never inspected
@@ -36,31 +36,31 @@ public final class StandbyRetentionRules {
       List<ServerInspection> servers,
       Map<NodeId, String> slotNames,
       Readiness previous,
-      Readiness current) {
+      Readiness currentReadiness) {
     this.observations = observations;
     this.servers = servers.stream().filter(ServerInspection::hasResponded).toList();
     this.slotNames = slotNames;
     this.previous = previous;
-    this.current = current;
+    this.currentReadiness = currentReadiness;
   }
 
   /**
    * Returns one entry per standby. The previous ones stay if the primary could not be inspected.
    */
   public List<StandbyRetention> evaluate() {
-    return findServer(current.primary())
+    return findServer(currentReadiness.primary())
         .map(primary -> observations.others().stream().map(it -> retention(it, primary)).toList())
         .orElse(hasSamePrimary() ? previous.retention() : List.of());
   }
 
   private StandbyRetention retention(NodeObservations standby, ServerInspection primary) {
-    String name = standby.node().name();
+    String standbyName = standby.node().name();
     String slotName = slotName(standby.node());
-    ServerInspection slotServer = findSlotServer(name, slotName).orElse(primary);
+    ServerInspection slotServer = findSlotServer(standbyName, slotName).orElse(primary);
     boolean usesArchive =
-        findServer(name)
+        findServer(standbyName)
             .map(it -> it.setting("restore_command").equals("true"))
-            .or(() -> previousEntry(name).map(it -> it.source().archive()))
+            .or(() -> previousRetention(standbyName).map(it -> it.source().archive()))
             .orElse(false);
     WalSource source =
         new WalSource(slotServer.node().name(), slotName.isEmpty() ? null : slotName, usesArchive);
@@ -84,27 +84,27 @@ public final class StandbyRetentionRules {
                   < restartLsn.bytes() / segmentBytes(slotServer);
       if (!slotAhead) {
         return new StandbyRetention(
-            name,
+            standbyName,
             source,
             streaming,
             restartLsn,
-            receiveRate(name, restartLsn),
+            receiveRate(standbyName, restartLsn),
             slotLimit(slotServer, slotName, restartLsn),
-            expiry(slotServer, slot),
+            slotExpiry(slotServer, slot),
             null);
       }
     }
     Loss loss = slot == null && !slotName.isEmpty() ? Loss.SLOT : null;
     if (position == null || usesArchive) {
-      return new StandbyRetention(name, source, streaming, position, null, null, null, loss);
+      return new StandbyRetention(standbyName, source, streaming, position, null, null, null, loss);
     }
     boolean walRemoved = slotServer.numericValue(Kind.OLDEST_WAL).orElse(0L) > position.bytes();
     return new StandbyRetention(
-        name,
+        standbyName,
         source,
         streaming,
         position,
-        receiveRate(name, position),
+        receiveRate(standbyName, position),
         serverLimit(slotServer, "wal_keep_size", position),
         null,
         walRemoved ? Loss.WAL : loss);
@@ -114,7 +114,7 @@ public final class StandbyRetentionRules {
     return findServer(standby.name())
         .map(it -> it.setting("primary_slot_name"))
         .or(() ->
-            previousEntry(standby.name())
+            previousRetention(standby.name())
                 .filter(it -> it.neededFrom() != null || it.source().slot() != null)
                 .map(it -> Objects.requireNonNullElse(it.source().slot(), "")))
         .orElse(slotNames.getOrDefault(standby.id(), ""));
@@ -126,7 +126,7 @@ public final class StandbyRetentionRules {
         .filter(it -> it.hasActiveSlot(slot))
         .findFirst()
         .or(() ->
-            previousEntry(standby)
+            previousRetention(standby)
                 .filter(_ -> hasSamePrimary())
                 .flatMap(it -> findServer(it.source().server())));
   }
@@ -144,7 +144,7 @@ public final class StandbyRetentionRules {
                     .filter(it -> it.name().equalsIgnoreCase(standby.receiverName()))
                     .count()
                 >= observations.nodesWithApplicationName(standby.receiverName()).stream()
-                    .filter(it -> !it.node().name().equals(current.primary()))
+                    .filter(it -> !it.node().name().equals(currentReadiness.primary()))
                     .count());
   }
 
@@ -154,14 +154,14 @@ public final class StandbyRetentionRules {
             ? null
             : serverLimit(slotServer, "max_slot_wal_keep_size", restartLsn);
     // A pause only postpones the drop, so the policy's limit counts then too.
-    long policyLimit = observations.cluster().policy().slotLimitBytes();
-    boolean mayBeDropped =
-        policyLimit > 0
+    long policyLimitBytes = observations.cluster().policy().slotLimitBytes();
+    boolean slotMayBeDropped =
+        policyLimitBytes > 0
             && !slotServer.hasActiveSlot(slot)
-            && !current.watchedOnly()
+            && !currentReadiness.watchedOnly()
             && slotServer.missingPrivileges("keep-slots").findAny().isEmpty();
-    return mayBeDropped && (serverLimit == null || policyLimit < serverLimit.bytes())
-        ? new SizeLimit("slot_limit_bytes", policyLimit)
+    return slotMayBeDropped && (serverLimit == null || policyLimitBytes < serverLimit.bytes())
+        ? new SizeLimit("slot_limit_bytes", policyLimitBytes)
         : serverLimit;
   }
 
@@ -174,40 +174,40 @@ public final class StandbyRetentionRules {
             ? "wal_keep_size"
             : setting;
     long segmentSize = segmentBytes(server);
-    long segments = (server.numericValue(limitingSetting) << 20) / segmentSize + 1;
+    long segmentCount = (server.numericValue(limitingSetting) << 20) / segmentSize + 1;
     return new SizeLimit(
-        limitingSetting, segments * segmentSize - neededFrom.bytes() % segmentSize);
+        limitingSetting, segmentCount * segmentSize - neededFrom.bytes() % segmentSize);
   }
 
   private static long segmentBytes(ServerInspection server) {
     return Math.max(1, server.numericValue("wal_segment_size"));
   }
 
-  private @Nullable Instant expiry(ServerInspection slotServer, Fact slot) {
+  private @Nullable Instant slotExpiry(ServerInspection slotServer, Fact slot) {
     long timeoutSeconds = slotServer.numericValue("idle_replication_slot_timeout");
     return timeoutSeconds == 0 || slot.more().isEmpty()
         ? null
-        : current.askedAt().plusSeconds(timeoutSeconds - Long.parseLong(slot.more()));
+        : currentReadiness.askedAt().plusSeconds(timeoutSeconds - Long.parseLong(slot.more()));
   }
 
   private @Nullable Long receiveRate(String standby, Lsn position) {
-    StandbyRetention before =
-        previousEntry(standby).filter(StandbyRetention::streaming).orElse(null);
-    if (before == null || before.neededFrom() == null) {
+    StandbyRetention previousRetention =
+        previousRetention(standby).filter(StandbyRetention::streaming).orElse(null);
+    if (previousRetention == null || previousRetention.neededFrom() == null) {
       return null;
     }
-    double seconds = (current.askedNanos() - previous.askedNanos()) / 1e9;
-    if (seconds < 2) {
-      return before.receiveBytesPerSecond();
+    double elapsedSeconds = (currentReadiness.askedNanos() - previous.askedNanos()) / 1e9;
+    if (elapsedSeconds < 2) {
+      return previousRetention.receiveBytesPerSecond();
     }
-    return Math.round(position.bytesAheadOf(before.neededFrom()) / seconds);
+    return Math.round(position.bytesAheadOf(previousRetention.neededFrom()) / elapsedSeconds);
   }
 
   private boolean hasSamePrimary() {
-    return Objects.equals(previous.primary(), current.primary());
+    return Objects.equals(previous.primary(), currentReadiness.primary());
   }
 
-  private Optional<StandbyRetention> previousEntry(String standby) {
+  private Optional<StandbyRetention> previousRetention(String standby) {
     return previous.retention().stream().filter(it -> it.node().equals(standby)).findFirst();
   }
 

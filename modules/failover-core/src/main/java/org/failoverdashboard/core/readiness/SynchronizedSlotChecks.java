@@ -22,7 +22,7 @@ final class SynchronizedSlotChecks {
   private static final String SET_SLOTS_SQL =
       "ALTER SYSTEM SET synchronized_standby_slots = '{value}'" + RELOAD_SQL;
 
-  private static final String TRADE_OFF =
+  private static final String TRADE_OFF_NOTE =
       " Consumers can get ahead of an unlisted standby, and keep changes that a failover to it loses.";
 
   static final List<ReadinessCheck> CHECKS =
@@ -39,7 +39,7 @@ final class SynchronizedSlotChecks {
                               primary, slot -> problemOnPrimary(context, primary, slot))),
               "Logical consumers of {node} are blocked: synchronized_standby_slots makes them wait for {name}.",
               "Restore the standby, or remove its slot from the list until it streams again."
-                  + TRADE_OFF,
+                  + TRADE_OFF_NOTE,
               SET_SLOTS_SQL),
           new ReadinessCheck(
               "subscribers-would-wait",
@@ -53,7 +53,7 @@ final class SynchronizedSlotChecks {
                               .filter(_ -> blocksAfterFailover(context, standby, slot)))),
               "If {node} is promoted, its logical subscribers may stall: synchronized_standby_slots makes them wait for {name}.",
               "List only the slots of the other standbys, and add a former primary's slot after it has rejoined."
-                  + TRADE_OFF,
+                  + TRADE_OFF_NOTE,
               SET_SLOTS_SQL));
 
   private SynchronizedSlotChecks() {}
@@ -102,13 +102,13 @@ final class SynchronizedSlotChecks {
   /** Slot maintenance advances the primary's own slot and those of cascading standbys. */
   private static boolean isAdvancedAutomatically(
       ReadinessContext context, ServerInspection primary, String slot) {
-    boolean maintained =
+    boolean slotsMaintained =
         !context.acts().isMonitorOnly()
             && !context.cluster().paused()
             && !primary.node().maintenance()
             && primary.missingPrivileges("keep-slots").findAny().isEmpty()
             && primary.all(Kind.SLOT_RETENTION).anyMatch(it -> it.name().equals(slot));
-    return maintained
+    return slotsMaintained
         && context.respondingServers().anyMatch(owner -> ownsSlot(owner, slot))
         && (ownsSlot(primary, slot) || context.standbys().anyMatch(it -> it.hasActiveSlot(slot)));
   }

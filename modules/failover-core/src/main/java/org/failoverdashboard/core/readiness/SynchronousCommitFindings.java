@@ -30,7 +30,7 @@ final class SynchronousCommitFindings {
    * Default WAL receiver names: {@code cluster_name}, which Debian sets to version and directory
    * ({@code 15/main}), or {@code walreceiver} (walreceiver.c, {@code WalReceiverMain}).
    */
-  private static final Pattern DEFAULT_RECEIVER_NAME = Pattern.compile("\\d+/.+|walreceiver");
+  private static final Pattern DEFAULT_RECEIVER_PATTERN = Pattern.compile("\\d+/.+|walreceiver");
 
   private SynchronousCommitFindings() {}
 
@@ -44,10 +44,10 @@ final class SynchronousCommitFindings {
   }
 
   static Stream<Hit> findBlockedCommits(ServerInspection primary) {
-    String names = primary.setting(STANDBY_NAMES_SETTING);
-    SynchronousSetting setting = SynchronousSetting.of(names);
-    long streamingCount = countConfirming(primary, streamingStandbyNames(primary));
-    boolean fenced = FencingStandbyNames.isFencingValue(names);
+    String standbyNames = primary.setting(STANDBY_NAMES_SETTING);
+    SynchronousSetting setting = SynchronousSetting.of(standbyNames);
+    long streamingCount = countConfirmingStandbys(primary, streamingStandbyNames(primary));
+    boolean fenced = FencingStandbyNames.isFencingValue(standbyNames);
     return waitsForStandbys(primary) && !fenced && streamingCount < setting.needed()
         ? Stream.of(
             Hit.onServer(
@@ -59,7 +59,7 @@ final class SynchronousCommitFindings {
 
   /** Whether commits wait for standbys at all, where some are named. */
   static boolean waitsForStandbys(ServerInspection server) {
-    return commitLevel(server) >= COMMIT_LEVELS.indexOf("remote_write");
+    return commitLevelRank(server) >= COMMIT_LEVELS.indexOf("remote_write");
   }
 
   /** Returns the server's synchronous standby setting, ignoring any fence. */
@@ -73,7 +73,7 @@ final class SynchronousCommitFindings {
    * reported by another check.
    */
   static Stream<Hit> findCommitsBlockedAfterFailover(ReadinessContext context) {
-    ServerInspection next =
+    ServerInspection nextPrimary =
         context
             .candidates()
             .map(PromotionCandidate::node)
@@ -82,25 +82,25 @@ final class SynchronousCommitFindings {
             .flatMap(bestCandidate ->
                 context.standbys().filter(it -> it.node().equals(bestCandidate)).findFirst())
             .orElse(null);
-    if (next == null
-        || !waitsForStandbys(next)
-        || (isManaged(next) && context.cluster().policy().continuesWithoutStandby())) {
+    if (nextPrimary == null
+        || !waitsForStandbys(nextPrimary)
+        || (isManaged(nextPrimary) && context.cluster().policy().continuesWithoutStandby())) {
       return Stream.empty();
     }
-    SynchronousSetting setting = synchronousSetting(next);
+    SynchronousSetting setting = synchronousSetting(nextPrimary);
     long left =
         context
             .standbys()
-            .filter(other -> other != next && wouldBeRepointed(context, other))
-            .filter(other -> !HbaRules.rejectsStandby(context, next, other))
-            .filter(other -> StandbyFindings.hasPasswordFor(other, next.node()))
+            .filter(other -> other != nextPrimary && wouldBeRepointed(context, other))
+            .filter(other -> !HbaRules.rejectsStandby(context, nextPrimary, other))
+            .filter(other -> StandbyFindings.hasPasswordFor(other, nextPrimary.node()))
             .flatMap(other -> other.all(Kind.RECEIVER))
             .filter(receiver -> setting.counts(receiver.name()))
             .count();
     return left < setting.needed()
         ? Stream.of(
             Hit.clusterWide(
-                next.node().name(),
+                nextPrimary.node().name(),
                 "%d of its standbys, and %d would be left%s"
                     .formatted(setting.needed(), left, afterRejoinClause(context, setting, left))))
         : Stream.empty();
@@ -142,9 +142,9 @@ final class SynchronousCommitFindings {
     if (requiredCount == 0) {
       return Optional.empty();
     }
-    String names =
+    String settingDescription =
         "its synchronous_standby_names is " + quoteSetting(standby, STANDBY_NAMES_SETTING);
-    if (commitLevel(standby) < commitLevel(primary)) {
+    if (commitLevelRank(standby) < commitLevelRank(primary)) {
       return Optional.of(
           "its synchronous_commit is %s, and that of %s is %s"
               .formatted(
@@ -159,14 +159,14 @@ final class SynchronousCommitFindings {
                   ReadinessContext.requiredStandbyCount(standby),
                   primary.node().name(),
                   requiredCount,
-                  names));
+                  settingDescription));
     }
-    long now = countConfirming(primary, streamingStandbyNames(primary));
+    long now = countConfirmingStandbys(primary, streamingStandbyNames(primary));
     long countAfterPromotion = countConfirmingAfterPromotion(context, primary, standby);
     return countAfterPromotion < now && !isManaged(standby)
         ? Optional.of(
             "after %s rejoins, %d standby(s) could confirm its commits, instead of %d now (%s)"
-                .formatted(primary.node().name(), countAfterPromotion, now, names))
+                .formatted(primary.node().name(), countAfterPromotion, now, settingDescription))
         : Optional.empty();
   }
 
@@ -208,10 +208,10 @@ final class SynchronousCommitFindings {
     newPrimary.all(Kind.RECEIVER).map(Fact::name).forEach(receiverNames::remove);
     boolean formerPrimaryCounts =
         countsFormerPrimary(synchronousSetting(newPrimary), standbyNames(context));
-    return countConfirming(newPrimary, receiverNames) + (formerPrimaryCounts ? 1 : 0);
+    return countConfirmingStandbys(newPrimary, receiverNames) + (formerPrimaryCounts ? 1 : 0);
   }
 
-  private static long countConfirming(ServerInspection server, List<String> receiverNames) {
+  private static long countConfirmingStandbys(ServerInspection server, List<String> receiverNames) {
     SynchronousSetting setting = synchronousSetting(server);
     return receiverNames.stream().filter(setting::counts).count();
   }
@@ -233,11 +233,11 @@ final class SynchronousCommitFindings {
     return setting.anyReceiver()
         || setting.names().stream()
             .anyMatch(name ->
-                DEFAULT_RECEIVER_NAME.matcher(name).matches()
+                DEFAULT_RECEIVER_PATTERN.matcher(name).matches()
                     || standbys.stream().noneMatch(name::equalsIgnoreCase));
   }
 
-  private static int commitLevel(ServerInspection server) {
+  private static int commitLevelRank(ServerInspection server) {
     return COMMIT_LEVELS.indexOf(server.setting(COMMIT_SETTING));
   }
 

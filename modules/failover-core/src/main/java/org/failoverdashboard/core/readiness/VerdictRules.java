@@ -45,21 +45,21 @@ public final class VerdictRules {
       return new FailoverVerdict(FailoverState.CHECKING, "The readiness checks have not run yet.");
     }
     DecisionSnapshot crashSnapshot = now.ifPrimaryDied();
-    Optional<Duration> delay = RuleTable.failsOverIn(crashSnapshot, prediction);
+    Optional<Duration> failoverDelay = RuleTable.failsOverIn(crashSnapshot, prediction);
     Optional<String> blocker = firstBlocker(readiness);
-    boolean refused =
+    boolean failoverRefused =
         prediction.bestCandidate().isEmpty()
-            || (prediction.outcome() != DecisionOutcome.FAIL_OVER && delay.isEmpty());
+            || (prediction.outcome() != DecisionOutcome.FAIL_OVER && failoverDelay.isEmpty());
     if (blocker.isPresent() && predatesRoleChange(readiness, now)) {
       return new FailoverVerdict(
           FailoverState.CHECKING, "The readiness checks have not run since the primary changed.");
     }
     // A finding about the time after a failover must not hide that none would start.
     if (blocker.isPresent()
-        && (!refused || readiness.blockers().getFirst().severity().forbidsFailover())) {
+        && (!failoverRefused || readiness.blockers().getFirst().severity().forbidsFailover())) {
       return new FailoverVerdict(FailoverState.NOT_READY, blocker.get());
     }
-    if (refused) {
+    if (failoverRefused) {
       return new FailoverVerdict(
           FailoverState.NOT_READY,
           "Automatic failover would be refused: "
@@ -71,7 +71,7 @@ public final class VerdictRules {
                 ? "If the primary fails, %s will be promoted automatically."
                 : "If PostgreSQL crashes, %s will be promoted automatically. The loss of the primary's host needs an operator.")
             .formatted(prediction.bestCandidate().orElseThrow().node().name()),
-        delayMs(now, prediction, delay.orElse(Duration.ZERO)));
+        failoverDelayMs(now, prediction, failoverDelay.orElse(Duration.ZERO)));
   }
 
   private static boolean predatesRoleChange(Readiness readiness, DecisionSnapshot now) {
@@ -93,7 +93,7 @@ public final class VerdictRules {
   }
 
   /** The data loss guard starts only at a real failure, so a prediction has to add its delay. */
-  private static @Nullable Long delayMs(
+  private static @Nullable Long failoverDelayMs(
       DecisionSnapshot now, Decision prediction, Duration guardDelay) {
     boolean mayLoseData = prediction.loss() != null && !prediction.loss().isExcluded();
     long delayMs =
@@ -143,7 +143,7 @@ public final class VerdictRules {
   /** Counts down only if a failover would follow once the standbys confirm the failure. */
   private static FailoverVerdict suspectedVerdict(DecisionSnapshot now, Decision decision) {
     long timeoutMs =
-        now.observations().primary().map(primary -> remainingMs(now, primary)).orElse(0L);
+        now.observations().primary().map(primary -> remainingTimeoutMs(now, primary)).orElse(0L);
     DecisionSnapshot crashSnapshot = now.ifPrimaryDied();
     Decision prediction = crashSnapshot.decide();
     Optional<Duration> delay =
@@ -160,14 +160,14 @@ public final class VerdictRules {
    * Returns the rest of the unresponsive timeout; 0 for failures that time cannot confirm, such as
    * an untrusted certificate.
    */
-  private static long remainingMs(DecisionSnapshot now, NodeObservations primary) {
+  private static long remainingTimeoutMs(DecisionSnapshot now, NodeObservations primary) {
     if (primary
         .failure()
         .filter(it -> it.kind().meaning() != FailureKind.Meaning.UNKNOWN)
         .isEmpty()) {
       return 0;
     }
-    long elapsed = now.nowNanos() - primary.unusableSince().orElse(now.nowNanos());
-    return now.observations().cluster().policy().silenceLimit().minusNanos(elapsed).toMillis();
+    long elapsedNanos = now.nowNanos() - primary.unusableSince().orElse(now.nowNanos());
+    return now.observations().cluster().policy().silenceLimit().minusNanos(elapsedNanos).toMillis();
   }
 }

@@ -47,7 +47,7 @@ public record LogicalSlotRules(List<LogicalSlot> originals, LogicalSlotState ser
       return tasks;
     }
     server.slots().stream()
-        .filter(this::isLeftOver)
+        .filter(this::isLeftoverSlot)
         .forEach(slot -> tasks.add(new Drop(slot.name(), "its switchover was not completed")));
     List<LogicalSlot> neededSlots = slotsNeedingCopies();
     for (LogicalSlot copy : server.slots()) {
@@ -102,7 +102,7 @@ public record LogicalSlotRules(List<LogicalSlot> originals, LogicalSlotState ser
   }
 
   /** An activated slot stays at its copy's position, because it is dropped before that advances. */
-  private boolean isLeftOver(LogicalSlot slot) {
+  private boolean isLeftoverSlot(LogicalSlot slot) {
     return server.has(Condition.IN_RECOVERY)
         && !slot.is(Flag.SYNCED)
         && !slot.is(Flag.ACTIVE)
@@ -116,7 +116,7 @@ public record LogicalSlotRules(List<LogicalSlot> originals, LogicalSlotState ser
   private List<LogicalSlot> slotsNeedingCopies() {
     return originals.stream()
         .filter(original -> !original.is(Flag.TWO_PHASE))
-        .filter(original -> server.slot(original.name()).map(this::isLeftOver).orElse(true))
+        .filter(original -> server.slot(original.name()).map(this::isLeftoverSlot).orElse(true))
         .toList();
   }
 

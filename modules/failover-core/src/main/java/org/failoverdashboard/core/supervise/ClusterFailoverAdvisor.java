@@ -84,9 +84,9 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
 
   @Override
   public boolean isProvenDead(Node promotedNode) throws InterruptedException {
-    long deadline = supervisorContext.nanoTime() + CONFIRMATION_TIMEOUT.toNanos();
+    long deadlineNanos = supervisorContext.nanoTime() + CONFIRMATION_TIMEOUT.toNanos();
     Verdict verdict = checkPromotedNode(promotedNode);
-    while (verdict == Verdict.OPEN && supervisorContext.nanoTime() - deadline < 0) {
+    while (verdict == Verdict.OPEN && supervisorContext.nanoTime() - deadlineNanos < 0) {
       supervisorContext.time().sleep(POLL_INTERVAL);
       verdict = checkPromotedNode(promotedNode);
     }

@@ -139,12 +139,12 @@ public final class ClusterSupervisor {
 
   /** Handles a probe result. For a cluster that stays healthy, it counts only as a timer tick. */
   public void observed(ClusterObserved observed) {
-    boolean unchanged =
+    boolean healthyAndUnchanged =
         observed.diagnosis().kind() == Diagnosis.Kind.HEALTHY
             && observed.observations().cluster().equals(lastHealthyCluster)
             && observed.observations().ledElsewhere()
                 == preflightChecks.cached(cluster).watchedOnly();
-    if (unchanged) {
+    if (healthyAndUnchanged) {
       onTick();
     } else {
       wake();
@@ -168,11 +168,11 @@ public final class ClusterSupervisor {
    * @return whether it was queued
    */
   public boolean resume(FailoverClaim claim) {
-    boolean queued = failoverResumer.offer(claim);
-    if (queued) {
+    boolean claimQueued = failoverResumer.offer(claim);
+    if (claimQueued) {
       wake();
     }
-    return queued;
+    return claimQueued;
   }
 
   /** Takes over an open incident from a previous leader instance. */
@@ -278,19 +278,19 @@ public final class ClusterSupervisor {
       synchronousStandbys.cancel();
       return operations.execute(operation, observed);
     }
-    long token = supervisorContext.leadership().token();
-    forwardedRunner.withdraw(observed.observations(), token);
+    long leaseToken = supervisorContext.leadership().token();
+    forwardedRunner.withdraw(observed.observations(), leaseToken);
     DecisionSnapshot snapshot = snapshotFactory.cachedSnapshot(observed);
     Decision decision =
         followExternalPromotion(
             snapshot, failovers.applyOwnership(snapshot.decide(), observed), observed);
-    if (token != supervisorContext.leadership().token()) {
+    if (leaseToken != supervisorContext.leadership().token()) {
       // A write with the old token would be refused, and the backoff would delay the failover.
       return NextEvaluation.AT_ONCE;
     }
     decisions.decided(snapshot, decision);
-    boolean repointing = repointStandbys(snapshot, decision, token);
-    boolean reconfiguring = synchronousStandbys.reconcile(observed, snapshot, token);
+    boolean repointing = repointStandbys(snapshot, decision, leaseToken);
+    boolean reconfiguring = synchronousStandbys.reconcile(observed, snapshot, leaseToken);
     switch (decision.outcome()) {
       case NOTHING -> {
         state.recordRecovery(snapshot);
@@ -305,12 +305,12 @@ public final class ClusterSupervisor {
       case WATCH -> state.updateIncident(snapshot, decision);
       case ASK_WITNESSES -> {
         state.updateIncident(snapshot, decision);
-        reattach(observed, decision, token);
+        reattachStandbys(observed, decision, leaseToken);
         return witnessPoller.poll(observed);
       }
-      case ADOPT -> primaryReconciler.adopt(snapshot, decision, token);
-      case FENCE -> primaryReconciler.fence(snapshot, decision, token);
-      case RELEASE -> primaryReconciler.release(snapshot, decision, token);
+      case ADOPT -> primaryReconciler.adopt(snapshot, decision, leaseToken);
+      case FENCE -> primaryReconciler.fence(snapshot, decision, leaseToken);
+      case RELEASE -> primaryReconciler.release(snapshot, decision, leaseToken);
       case FAIL_OVER -> {
         if (!state.retryTimer().isBackingOff()) {
           Duration queueDelay = snapshotFactory.queueDelay(observed.observations().cluster());
@@ -322,7 +322,7 @@ public final class ClusterSupervisor {
             snapshotFactory.releaseQueueSlot(cluster);
             return NextEvaluation.AT_ONCE;
           }
-          failovers.start(supervisorContext.emitter().newId(), snapshot, decision, token);
+          failovers.start(supervisorContext.emitter().newId(), snapshot, decision, leaseToken);
         }
       }
       case REFUSE -> {
@@ -341,9 +341,9 @@ public final class ClusterSupervisor {
   private Decision followExternalPromotion(
       DecisionSnapshot snapshot, Decision decision, ClusterObserved observed)
       throws InterruptedException {
-    Optional<Decision> adoption = ReadinessRules.adoptExternalPromotion(snapshot, decision);
-    return adoption.isPresent() && preflightChecks.recent(observed).watchedOnly()
-        ? adoption.get()
+    Optional<Decision> adoptionDecision = ReadinessRules.adoptExternalPromotion(snapshot, decision);
+    return adoptionDecision.isPresent() && preflightChecks.recent(observed).watchedOnly()
+        ? adoptionDecision.get()
         : decision;
   }
 
@@ -373,7 +373,7 @@ public final class ClusterSupervisor {
     return NextEvaluation.AT_ONCE;
   }
 
-  private void reattach(ClusterObserved observed, Decision decision, long token)
+  private void reattachStandbys(ClusterObserved observed, Decision decision, long token)
       throws InterruptedException {
     if (decision.rule().equals(RuleTable.LEFT_DETACHED_RULE)
         && supervisorContext.leadership().leading()

@@ -62,7 +62,7 @@ final class FailoverResumer {
   private record Attempt(UUID failover, long sinceNanos) {}
 
   private final SupervisorContext supervisorContext;
-  private final SupervisedCluster state;
+  private final SupervisedCluster supervised;
   private final ClusterFailoverAdvisor advisor;
   private final AtomicReference<@Nullable FailoverClaim> queuedClaim = new AtomicReference<>();
   private @Nullable Attempt attempt;
@@ -72,21 +72,21 @@ final class FailoverResumer {
 
   FailoverResumer(
       SupervisorContext supervisorContext,
-      SupervisedCluster state,
+      SupervisedCluster supervised,
       ClusterFailoverAdvisor advisor) {
     this.supervisorContext = supervisorContext;
-    this.state = state;
+    this.supervised = supervised;
     this.advisor = advisor;
   }
 
   /** Queues a running failover. Returns false if this supervisor already holds its claim. */
   boolean offer(FailoverClaim claim) {
-    state.markRecordedAsRunning(claim);
-    boolean alreadyHeld = state.holdsClaim(claim);
-    if (!alreadyHeld) {
+    supervised.markRecordedAsRunning(claim);
+    boolean claimAlreadyHeld = supervised.holdsClaim(claim);
+    if (!claimAlreadyHeld) {
       queuedClaim.set(claim);
     }
-    return !alreadyHeld;
+    return !claimAlreadyHeld;
   }
 
   /** Removes and returns the queued failover. */
@@ -96,21 +96,21 @@ final class FailoverResumer {
 
   /** Resumes the failover. Returns false if the witnesses must be probed first. */
   boolean resume(FailoverClaim claim, ClusterObserved observed) throws InterruptedException {
-    OpenIncident open = state.resumeIncident(claim);
-    state.takeClaim(claim);
+    OpenIncident open = supervised.resumeIncident(claim);
+    supervised.takeClaim(claim);
     try {
       Cluster cluster = observed.observations().cluster();
       if (cluster.term() > claim.term()) {
         String reason =
             "the cluster is in a later term, and the record that ended this failover was lost";
-        state.execute(
+        supervised.execute(
             claim, open, failover -> failover.abandonWithoutRollback(null, "term-lost", reason));
         return true;
       }
       return resume(claim, readProgress(claim, cluster), open, observed);
     } catch (FailoverLogException logFailure) {
-      state.releaseClaim();
-      state.blocked(open, "no-progress", logFailure.reason());
+      supervised.releaseClaim();
+      supervised.blocked(open, "no-progress", logFailure.reason());
       return true;
     }
   }
@@ -137,22 +137,22 @@ final class FailoverResumer {
       throws InterruptedException {
     try {
       FailoverProgress progress = supervisorContext.records().progress(claim);
-      NodeId candidate = progress.promoting();
-      if (candidate == null
-          || candidate.equals(requestedNode)
-          || !isDown(observed.observations(), candidate)) {
+      NodeId candidateId = progress.promoting();
+      if (candidateId == null
+          || candidateId.equals(requestedNode)
+          || !isDown(observed.observations(), candidateId)) {
         return false;
       }
-      OpenIncident open = state.resumeIncident(claim);
-      state.takeClaim(claim);
+      OpenIncident open = supervised.resumeIncident(claim);
+      supervised.takeClaim(claim);
       String reason =
           "a user named another primary, and the standby chosen for promotion is unavailable";
-      state.execute(
+      supervised.execute(
           claim, open, failover -> failover.yieldToExternalPromotion(progress, "adopted", reason));
       return true;
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("read the progress of a failover", error);
-      state.releaseClaim();
+      supervised.releaseClaim();
       return false;
     }
   }
@@ -162,18 +162,18 @@ final class FailoverResumer {
    * other manager has already dealt with the state that it left.
    */
   void yieldToOtherManager(FailoverClaim claim) throws InterruptedException {
-    OpenIncident open = state.resumeIncident(claim);
-    state.takeClaim(claim);
+    OpenIncident open = supervised.resumeIncident(claim);
+    supervised.takeClaim(claim);
     String reason = "another failover manager now controls the servers";
-    state.execute(
+    supervised.execute(
         claim, open, failover -> failover.abandonWithoutRollback(null, "watched-only", reason));
   }
 
   private boolean isDown(ClusterObservations observations, NodeId node) {
-    long limit = observations.cluster().policy().silenceLimit().toNanos();
+    long silenceLimitNanos = observations.cluster().policy().silenceLimit().toNanos();
     return observations.node(node).stream()
         .flatMapToLong(it -> it.unusableSince().stream())
-        .anyMatch(sinceNanos -> supervisorContext.nanoTime() - sinceNanos >= limit);
+        .anyMatch(sinceNanos -> supervisorContext.nanoTime() - sinceNanos >= silenceLimitNanos);
   }
 
   /**
@@ -199,8 +199,8 @@ final class FailoverResumer {
       FailoverClaim claim, FailoverProgress progress, OpenIncident open, ClusterObserved observed)
       throws InterruptedException {
     registerWitnesses(claim, observed.observations());
-    boolean probesItself = claim.target() != null && progress.promoting() != null;
-    if (!probesItself && !observed.observations().complete()) {
+    boolean resumesSwitchoverPromotion = claim.target() != null && progress.promoting() != null;
+    if (!resumesSwitchoverPromotion && !observed.observations().complete()) {
       return retryLater(claim);
     }
     NodeObservations externalPrimary =
@@ -209,7 +209,7 @@ final class FailoverResumer {
       String reason =
           externalPrimary.node().name()
               + " was promoted manually, so writes are not restored on the former primary";
-      state.execute(
+      supervised.execute(
           claim,
           open,
           failover -> failover.yieldToExternalPromotion(progress, "promoted-by-hand", reason));
@@ -224,18 +224,18 @@ final class FailoverResumer {
       if (failoverAction == null) {
         return retryLater(claim);
       }
-      state.execute(claim, open, failoverAction);
+      supervised.execute(claim, open, failoverAction);
       return true;
     }
     GuardVeto veto = advisor.currentVeto(claim.electorate()).orElse(null);
     if (veto != null) {
       String reason = veto.reason();
-      state.execute(claim, open, failover -> failover.abort(progress, "vetoed", reason));
+      supervised.execute(claim, open, failover -> failover.abort(progress, "vetoed", reason));
       return true;
     }
-    switch (primaryStatus(claim, progress, observed)) {
+    switch (primaryEvidence(claim, progress, observed)) {
       case DEAD ->
-          state.execute(
+          supervised.execute(
               withFailureProof(claim, observed),
               open,
               failover ->
@@ -250,24 +250,24 @@ final class FailoverResumer {
         if (progress.upstreams().isEmpty()) {
           // A promotion record may be lost too. The rules for detached standbys allow for that.
           String reason = "the standbys are detached, and the record of that step was lost";
-          state.execute(
+          supervised.execute(
               claim,
               open,
               failover -> failover.yieldToExternalPromotion(progress, "proof-lost", reason));
           break;
         }
-        state.execute(
+        supervised.execute(
             claim.withPrimaryMayLive(true),
             open,
             failover -> failover.resumeWithoutProof(progress));
-        if (!state.holdsClaim(claim)) {
+        if (!supervised.holdsClaim(claim)) {
           // The standbys are reattached, and become witnesses once they have tried to connect.
-          state.retryTimer().backOffToMax();
+          supervised.retryTimer().backOffToMax();
         }
       }
       case ALIVE -> {
         String reason = observed.diagnosis().evidence();
-        state.execute(
+        supervised.execute(
             claim, open, failover -> failover.abort(progress, Failover.PRIMARY_BACK_RULE, reason));
       }
       case OPEN -> {
@@ -302,21 +302,21 @@ final class FailoverResumer {
           .monitors()
           .probeNow(
               before.observations().cluster().id(), List.of(formerPrimary.node()), PROBE_TIMEOUT);
-      observed = state.observed().orElse(before);
+      observed = supervised.observed().orElse(before);
     }
     if (endWithoutPromotion(claim, progress, observed).isPresent()) {
       // The latest probes may predate detaching the standbys.
       long now = supervisorContext.nanoTime();
       Cluster cluster = before.observations().cluster();
       supervisorContext.monitors().probeNow(cluster.id(), cluster.nodes(), PROBE_TIMEOUT);
-      observed = state.observed().orElse(before);
+      observed = supervised.observed().orElse(before);
       Optional<SupervisedCluster.FailoverAction> endAction =
           endWithoutPromotion(claim, progress, observedSince(now, observed));
       if (endAction.isPresent() || endWithoutPromotion(claim, progress, observed).isPresent()) {
         return endAction;
       }
     }
-    return mayStillServe(claim, progress, observed.observations())
+    return mayFormerPrimaryServe(claim, progress, observed.observations())
         ? Optional.empty()
         : Optional.of(failover -> failover.resume(progress));
   }
@@ -327,13 +327,13 @@ final class FailoverResumer {
    */
   private boolean isHeldBackNodeUnusable(
       FailoverProgress progress, ClusterObservations observations) {
-    NodeId candidate = progress.promoting();
-    return candidate != null
+    NodeId candidateId = progress.promoting();
+    return candidateId != null
         && progress.heldBack()
-        && (observations.node(candidate).isEmpty()
-            || isDown(observations, candidate)
+        && (observations.node(candidateId).isEmpty()
+            || isDown(observations, candidateId)
             || observations
-                .node(candidate)
+                .node(candidateId)
                 .flatMap(NodeObservations::current)
                 .filter(FencingStandbyNames::isFenced)
                 .isPresent());
@@ -343,7 +343,7 @@ final class FailoverResumer {
    * Returns whether the former primary may still serve clients: it has only just become
    * unresponsive, or the node whose promotion was stopped does not respond.
    */
-  private boolean mayStillServe(
+  private boolean mayFormerPrimaryServe(
       FailoverClaim claim, FailoverProgress progress, ClusterObservations observations) {
     NodeObservations formerPrimary =
         observations.node(claim.electorate().oldPrimary()).orElse(null);
@@ -395,10 +395,10 @@ final class FailoverResumer {
     Node node = candidate.node();
     boolean hasUpstream = candidateState.inRecovery() && candidateState.hasUpstream();
     boolean fenced = FencingStandbyNames.isFencingValue(candidateState.synchronousStandbyNames());
-    String otherPrimary =
+    String otherPrimaryName =
         findOtherPromotedNode(claim, progress, observed.observations()).orElse(null);
-    if (otherPrimary != null) {
-      String reason = otherPrimary + " was promoted manually, and " + node.name() + " was not";
+    if (otherPrimaryName != null) {
+      String reason = otherPrimaryName + " was promoted manually, and " + node.name() + " was not";
       Node detachedNode = hasUpstream || fenced ? null : node;
       return Optional.of(
           failover -> failover.abandonWithoutRollback(detachedNode, "promoted-by-hand", reason));
@@ -409,9 +409,9 @@ final class FailoverResumer {
       String reason =
           "%s accepts writes again, and %s was not promoted"
               .formatted(claim.electorate().oldPrimaryName(), node.name());
-      boolean streaming =
+      boolean candidateStreaming =
           hasUpstream && candidateState.receiver() != null && candidateState.receiver().streaming();
-      if (candidateState.inRecovery() && !streaming) {
+      if (candidateState.inRecovery() && !candidateStreaming) {
         return Optional.of(failover -> failover.cancelPromotion(progress, node));
       }
       return Optional.of(failover ->
@@ -459,7 +459,7 @@ final class FailoverResumer {
             .filter(node ->
                 node.acceptsWrites() || (SuccessorDetector.rejectsProbes(node) && !isFenced(node)))
             .isPresent()
-        && primaryStatus(claim, progress, observed) == PrimaryEvidence.ALIVE;
+        && primaryEvidence(claim, progress, observed) == PrimaryEvidence.ALIVE;
   }
 
   private static boolean isFenced(NodeObservations node) {
@@ -467,7 +467,7 @@ final class FailoverResumer {
   }
 
   private boolean retryLater(FailoverClaim claim) {
-    state.releaseClaim();
+    supervised.releaseClaim();
     queuedClaim.compareAndSet(null, claim);
     return false;
   }
@@ -478,15 +478,15 @@ final class FailoverResumer {
    */
   private Optional<NodeObservations> findManuallyPromoted(
       FailoverProgress progress, ClusterObservations observations) {
-    NodeId candidate = progress.promoting();
-    if (candidate == null) {
+    NodeId candidateId = progress.promoting();
+    if (candidateId == null) {
       return SuccessorDetector.externallyPromoted(observations);
     }
-    return (isDown(observations, candidate)
+    return (isDown(observations, candidateId)
             ? SuccessorDetector.allExternallyPromoted(observations)
             : Stream.<NodeObservations>empty())
         .filter(node -> SuccessorDetector.promotedAfterPrimaryLoss(observations, node))
-        .filter(node -> !node.node().id().equals(candidate))
+        .filter(node -> !node.node().id().equals(candidateId))
         .findFirst();
   }
 
@@ -508,7 +508,7 @@ final class FailoverResumer {
       throws InterruptedException {
     boolean rolledBack = progress.promoting() != null && wasRolledBack(claim, progress);
     FailoverProgress effectiveProgress = rolledBack ? progress.withoutPromotion() : progress;
-    ClusterObserved observed = state.observed().orElse(before);
+    ClusterObserved observed = supervised.observed().orElse(before);
     String otherPrimary =
         rolledBack
             ? findOtherPromotedNode(claim, progress, observed.observations()).orElse(null)
@@ -516,28 +516,28 @@ final class FailoverResumer {
     if (otherPrimary != null) {
       String reason =
           otherPrimary + " was promoted manually, so writes are not restored on the former primary";
-      state.execute(
+      supervised.execute(
           claim,
           open,
           failover -> failover.abandonWithoutRollback(null, "promoted-by-hand", reason));
       return true;
     }
     if (effectiveProgress.promoting() != null || isPrimaryResponding(observed)) {
-      String rollbackReason = state.rollbackReason(claim);
-      state.switchOver(
+      String rollbackReason = supervised.rollbackReason(claim);
+      supervised.switchOver(
           claim, open, switchover -> switchover.resume(effectiveProgress, rollbackReason));
       return true;
     }
-    PrimaryEvidence primaryEvidence = primaryStatus(claim, effectiveProgress, observed);
+    PrimaryEvidence primaryEvidence = primaryEvidence(claim, effectiveProgress, observed);
     if (primaryEvidence == PrimaryEvidence.DEAD && !rolledBack) {
-      state.execute(
+      supervised.execute(
           withFailureProof(claim, observed), open, failover -> failover.resume(effectiveProgress));
       return true;
     }
     if (primaryEvidence == PrimaryEvidence.DEAD || primaryEvidence == PrimaryEvidence.UNPROVED) {
       String reason =
           "the primary failed during the switchover: " + observed.diagnosis().evidence();
-      state.execute(
+      supervised.execute(
           claim,
           open,
           failover -> failover.yieldToExternalPromotion(effectiveProgress, "proof-lost", reason));
@@ -564,18 +564,18 @@ final class FailoverResumer {
             .toList();
     supervisorContext.monitors().probeNow(cluster.id(), primaryAndTarget, PROBE_TIMEOUT);
     List<NodeObservations> freshNodes =
-        state.observed().stream()
+        supervised.observed().stream()
             .flatMap(observed -> observed.observations().nodes().stream())
             .filter(node -> node.respondedSince(now))
             .toList();
-    boolean writable = freshNodes.stream().anyMatch(NodeObservations::acceptsWrites);
+    boolean anyNodeWritable = freshNodes.stream().anyMatch(NodeObservations::acceptsWrites);
     return freshNodes.stream()
         .filter(node -> node.node().id().equals(progress.promoting()))
         .findFirst()
         .map(target ->
             target.current().stream()
-                .anyMatch(state -> state.inRecovery() && (state.hasUpstream() || writable)))
-        .orElse(writable);
+                .anyMatch(state -> state.inRecovery() && (state.hasUpstream() || anyNodeWritable)))
+        .orElse(anyNodeWritable);
   }
 
   /** Returns whether the primary responds, even if it is quiesced or a second primary exists. */
@@ -594,7 +594,7 @@ final class FailoverResumer {
     };
   }
 
-  private PrimaryEvidence primaryStatus(
+  private PrimaryEvidence primaryEvidence(
       FailoverClaim claim, FailoverProgress progress, ClusterObserved observed) {
     PrimaryEvidence respondingEvidence =
         claim.electorate().isOverridden(NOT_PROVED_RULE)
@@ -629,9 +629,9 @@ final class FailoverResumer {
       currentAttempt = new Attempt(claim.id(), now);
       attempt = currentAttempt;
     }
-    Duration limit = policy(observed).silenceLimit().plus(WITNESS_TIMEOUT);
+    Duration waitLimit = policy(observed).silenceLimit().plus(WITNESS_TIMEOUT);
     boolean waitedLongEnough =
-        now - currentAttempt.sinceNanos() >= limit.toNanos() && !progress.upstreams().isEmpty();
+        now - currentAttempt.sinceNanos() >= waitLimit.toNanos() && !progress.upstreams().isEmpty();
     return waitedLongEnough
             || DecisionFacts.allWitnessesDetached(
                 observed.observations(), observed.diagnosis(), now)

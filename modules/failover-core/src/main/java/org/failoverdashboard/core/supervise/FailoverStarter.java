@@ -23,19 +23,19 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 final class FailoverStarter {
   private final ClusterId cluster;
   private final SupervisorContext supervisorContext;
-  private final SupervisedCluster state;
+  private final SupervisedCluster supervisedCluster;
   private final PreflightChecks preflightChecks;
   private final PrimaryReconciler primaryReconciler;
 
   FailoverStarter(
       ClusterId cluster,
       SupervisorContext supervisorContext,
-      SupervisedCluster state,
+      SupervisedCluster supervisedCluster,
       PreflightChecks preflightChecks,
       PrimaryReconciler primaryReconciler) {
     this.cluster = cluster;
     this.supervisorContext = supervisorContext;
-    this.state = state;
+    this.supervisedCluster = supervisedCluster;
     this.preflightChecks = preflightChecks;
     this.primaryReconciler = primaryReconciler;
   }
@@ -64,22 +64,22 @@ final class FailoverStarter {
     ParallelExecutor.Pending<NodeOperations.Upstream> upstreams =
         Failover.prefetchUpstreams(
             preFailoverTopology, supervisorContext.servers(), supervisorContext.together());
-    OpenIncident open = state.confirmed(snapshot, decision);
+    OpenIncident open = supervisedCluster.confirmed(snapshot, decision);
     try {
       FailoverClaim claim =
           supervisorContext.records().claim(id, open.id(), preFailoverTopology, decision, token);
-      state.takeClaim(claim);
-      FailoverResult end = state.createFailover(claim, open).begin(upstreams);
-      state.handleResult(open, end);
-      if (end instanceof FailoverResult.Abandoned(String rule, _)
+      supervisedCluster.takeClaim(claim);
+      FailoverResult result = supervisedCluster.createFailover(claim, open).begin(upstreams);
+      supervisedCluster.handleResult(open, result);
+      if (result instanceof FailoverResult.Abandoned(String rule, _)
           && rule.equals(Failover.MANAGED_ELSEWHERE_RULE)) {
         preflightChecks.invalidate(cluster);
       }
     } catch (FailoverLogException claimFailure) {
       upstreams.cancel();
-      state.retryTimer().backOff();
-      state.blocked(open, "no-claim", claimFailure.reason());
-      state.store(open);
+      supervisedCluster.retryTimer().backOff();
+      supervisedCluster.blocked(open, "no-claim", claimFailure.reason());
+      supervisedCluster.store(open);
     }
   }
 }

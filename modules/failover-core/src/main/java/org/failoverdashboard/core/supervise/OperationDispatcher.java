@@ -60,7 +60,7 @@ final class OperationDispatcher {
       }
       case FAILOVER -> failOver(operation, observed);
       case ADOPT -> {
-        adopt(operation, observed);
+        adoptPrimary(operation, observed);
         yield NextEvaluation.AT_ONCE;
       }
       case COMMIT_ALONE -> {
@@ -75,9 +75,9 @@ final class OperationDispatcher {
   }
 
   /** During a failover the request stays pending, and is retried until it expires. */
-  private void adopt(PendingOperation operation, ClusterObserved observed)
+  private void adoptPrimary(PendingOperation operation, ClusterObserved observed)
       throws InterruptedException {
-    long token = supervisorContext.leadership().token();
+    long leaseToken = supervisorContext.leadership().token();
     DecisionSnapshot snapshot = snapshotFactory.snapshot(observed);
     if (snapshot.circumstances().failoverRunning()) {
       return;
@@ -85,15 +85,15 @@ final class OperationDispatcher {
     Decision decision = AdoptionRules.decide(snapshot, requireTarget(operation));
     if (decision.outcome() == DecisionOutcome.ADOPT) {
       boolean mayFence = !preflightChecks.recent(observed).watchedOnly();
-      primaryReconciler.adopt(operation, snapshot, decision, mayFence, token);
+      primaryReconciler.adopt(operation, snapshot, decision, mayFence, leaseToken);
     } else {
-      operationRunner.refuse(operation, decision, token);
+      operationRunner.refuse(operation, decision, leaseToken);
     }
   }
 
   private void commitAlone(PendingOperation operation, ClusterObserved observed)
       throws InterruptedException {
-    long token = supervisorContext.leadership().token();
+    long leaseToken = supervisorContext.leadership().token();
     DecisionSnapshot snapshot = snapshotFactory.snapshot(observed);
     Decision proposedDecision = CommitAloneRules.decide(snapshot);
     Decision decision =
@@ -101,16 +101,16 @@ final class OperationDispatcher {
             ? ReadinessRules.permitted(proposedDecision, preflightChecks.claimOwnership(observed))
             : proposedDecision;
     if (decision.outcome() == DecisionOutcome.RELEASE) {
-      primaryReconciler.commitAlone(operation, snapshot, decision, token);
+      primaryReconciler.commitAlone(operation, snapshot, decision, leaseToken);
     } else {
-      operationRunner.refuse(operation, decision, token);
+      operationRunner.refuse(operation, decision, leaseToken);
     }
   }
 
   /** An undecided request stays pending, and is retried until it expires. */
   private NextEvaluation failOver(PendingOperation operation, ClusterObserved observed)
       throws InterruptedException {
-    long token = supervisorContext.leadership().token();
+    long leaseToken = supervisorContext.leadership().token();
     DecisionSnapshot snapshot =
         snapshotFactory.snapshot(observed).withRequest(operation.toFailoverRequest());
     Decision decision = failovers.applyOwnership(snapshot.decide(), observed);
@@ -118,15 +118,15 @@ final class OperationDispatcher {
       case FAIL_OVER -> {
         Policy policy = observed.observations().cluster().policy();
         if (!operation.approved() && ApprovalRule.needed(policy, decision)) {
-          operationRunner.refuse(operation, ApprovalRule.refused(decision), token);
+          operationRunner.refuse(operation, ApprovalRule.refused(decision), leaseToken);
         } else {
-          failovers.start(operation.id(), snapshot, decision, token);
+          failovers.start(operation.id(), snapshot, decision, leaseToken);
         }
       }
       case ASK_WITNESSES -> {
         return witnessPoller.poll(observed);
       }
-      case NOTHING, WATCH, REFUSE -> operationRunner.refuse(operation, decision, token);
+      case NOTHING, WATCH, REFUSE -> operationRunner.refuse(operation, decision, leaseToken);
       case ADOPT, FENCE, RELEASE, SWITCH_OVER -> {}
     }
     return NextEvaluation.AT_ONCE;

@@ -71,11 +71,11 @@ public final class PrimaryReconciler {
 
   private final SupervisorContext supervisorContext;
   private final SnapshotFactory snapshotFactory;
-  private final SupervisedCluster state;
+  private final SupervisedCluster supervisedCluster;
   private final RetryTimer retry;
 
   /** The operation whose previous setting was recorded. A retry would see the changed setting. */
-  private @Nullable UUID recordedCommitAlone;
+  private @Nullable UUID recordedCommitAloneId;
 
   private String namesBeforeCommitAlone = "";
 
@@ -84,11 +84,11 @@ public final class PrimaryReconciler {
   PrimaryReconciler(
       SupervisorContext supervisorContext,
       SnapshotFactory snapshotFactory,
-      SupervisedCluster state) {
+      SupervisedCluster supervisedCluster) {
     this.supervisorContext = supervisorContext;
     this.snapshotFactory = snapshotFactory;
-    this.state = state;
-    this.retry = state.retryTimer();
+    this.supervisedCluster = supervisedCluster;
+    this.retry = supervisedCluster.retryTimer();
   }
 
   /** Publishes the node that accepts writes, and returns whether that succeeded. */
@@ -128,13 +128,13 @@ public final class PrimaryReconciler {
       }
     }
     try {
-      boolean fenced =
+      boolean primaryFenced =
           observations
               .node(primary)
               .flatMap(NodeObservations::current)
               .filter(FencingStandbyNames::isFenced)
               .isPresent();
-      if (mayFence && fenced && hasNoWritableNode(observations.cluster())) {
+      if (mayFence && primaryFenced && hasNoWritableNode(observations.cluster())) {
         supervisorContext.servers().unfence(adoptedCluster.node(primary).orElseThrow());
       }
       supervisorContext.records().recordResult(operation, decision, token);
@@ -164,7 +164,7 @@ public final class PrimaryReconciler {
               cluster.name(),
               "cluster.primary_adopted",
               actor,
-              state.incidentId(),
+              supervisedCluster.incidentId(),
               decision.reason(),
               Map.of(
                   "rule",
@@ -190,7 +190,7 @@ public final class PrimaryReconciler {
   void release(DecisionSnapshot snapshot, Decision decision, long token)
       throws InterruptedException {
     if (!supervisorContext.leadership().leading()) {
-      releaseUnrecorded(snapshot);
+      releasePrimaryUnrecorded(snapshot);
       return;
     }
     if (retry.isBackingOff()) {
@@ -223,7 +223,7 @@ public final class PrimaryReconciler {
    * NodeOperations#promote}). Nothing is recorded: the next leader instance detects the rollback
    * and ends the switchover.
    */
-  private void releaseUnrecorded(DecisionSnapshot snapshot) throws InterruptedException {
+  private void releasePrimaryUnrecorded(DecisionSnapshot snapshot) throws InterruptedException {
     ClusterObservations observations = snapshot.observations();
     OptionalLong term = quiescingTerm(observations.cluster().id());
     if (snapshot.circumstances().controlDatabaseUp() || term.isEmpty()) {
@@ -244,7 +244,7 @@ public final class PrimaryReconciler {
             .toList();
     supervisorContext
         .together()
-        .begin(detachedStandbys, standby -> attach(standby, primary))
+        .begin(detachedStandbys, standby -> attachStandby(standby, primary))
         .await();
     if (detachedStandbys.isEmpty() && everyStandbyStreams(observations.cluster())) {
       try {
@@ -264,27 +264,27 @@ public final class PrimaryReconciler {
   /** Returns the uninterrupted period for which this switchover has left the primary quiesced. */
   private QuiescedPeriod currentQuiescedPeriod(long term) {
     long now = supervisorContext.nanoTime();
-    QuiescedPeriod before = quiescedPeriod;
-    return before != null
-            && before.term() == term
-            && now - before.untilNanos() < MAX_OBSERVATION_GAP.toNanos()
-        ? before.extendTo(now)
+    QuiescedPeriod previousPeriod = quiescedPeriod;
+    return previousPeriod != null
+            && previousPeriod.term() == term
+            && now - previousPeriod.untilNanos() < MAX_OBSERVATION_GAP.toNanos()
+        ? previousPeriod.extendTo(now)
         : new QuiescedPeriod(term, now, now);
   }
 
   /** Also checks the system identifier, because the address may now belong to another cluster. */
   private static boolean isDetached(NodeObservations standby, ClusterObservations observations) {
-    Optional<String> database =
+    Optional<String> systemId =
         observations
             .primary()
             .flatMap(NodeObservations::lastKnown)
             .map(ServerState::systemIdentifier);
     return standby.current().stream()
         .filter(state -> state.inRecovery() && !state.hasUpstream())
-        .anyMatch(state -> database.equals(Optional.of(state.systemIdentifier())));
+        .anyMatch(state -> systemId.equals(Optional.of(state.systemIdentifier())));
   }
 
-  private Node attach(Node standby, Node primary) throws NodeOperationException {
+  private Node attachStandby(Node standby, Node primary) throws NodeOperationException {
     try {
       String upstream = supervisorContext.records().lastUpstream(standby);
       if (!upstream.isEmpty()) {
@@ -318,15 +318,15 @@ public final class PrimaryReconciler {
       throws InterruptedException {
     ClusterObservations observations = snapshot.observations();
     Node primary = observations.primary().orElseThrow().node();
-    String before =
+    String previousNames =
         observations
             .primary()
             .flatMap(NodeObservations::current)
             .map(ServerState::synchronousStandbyNames)
             .orElse("");
-    if (!operation.id().equals(recordedCommitAlone)) {
-      recordedCommitAlone = operation.id();
-      namesBeforeCommitAlone = before;
+    if (!operation.id().equals(recordedCommitAloneId)) {
+      recordedCommitAloneId = operation.id();
+      namesBeforeCommitAlone = previousNames;
       recordCommitAlone(
           observations,
           operation,
@@ -334,14 +334,14 @@ public final class PrimaryReconciler {
           "disabling synchronous replication on " + primary.name());
     }
     try {
-      if (ManagedStandbyNames.isManaged(before)) {
-        ServerState current =
+      if (ManagedStandbyNames.isManaged(previousNames)) {
+        ServerState primaryState =
             observations.primary().flatMap(NodeObservations::current).orElseThrow();
         SynchronousStandbyManager.changePrimary(
-            supervisorContext, observations.cluster(), current, "", token);
+            supervisorContext, observations.cluster(), primaryState, "", token);
       } else {
-        if (!before.equals(ANY_STANDBY)) {
-          setStandbyNamesAndWait(observations.cluster(), primary, before, ANY_STANDBY);
+        if (!previousNames.equals(ANY_STANDBY)) {
+          setStandbyNamesAndWait(observations.cluster(), primary, previousNames, ANY_STANDBY);
         }
         setStandbyNamesAndWait(observations.cluster(), primary, ANY_STANDBY, "");
       }
@@ -362,7 +362,7 @@ public final class PrimaryReconciler {
             observations.cluster().name(),
             type,
             operation.by(),
-            state.incidentId(),
+            supervisedCluster.incidentId(),
             "%s: %s; the previous synchronous_standby_names was %s"
                 .formatted(operation.reason(), detail, namesBeforeCommitAlone),
             Map.of(

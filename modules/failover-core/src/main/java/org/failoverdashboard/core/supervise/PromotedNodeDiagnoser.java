@@ -27,9 +27,9 @@ public final class PromotedNodeDiagnoser {
     ClusterObservations observations =
         now.observations().with(withPrimary(now.observations().cluster(), node));
     Diagnosis diagnosis = monitoring.diagnosisOf(observations);
-    boolean dead =
+    boolean confirmedDead =
         diagnosis.kind() == Diagnosis.Kind.PRIMARY_SUSPECTED && refusesAllConnections(observations);
-    return new ClusterObserved(observations, dead ? asDead(diagnosis) : diagnosis);
+    return new ClusterObserved(observations, confirmedDead ? asDead(diagnosis) : diagnosis);
   }
 
   private static Diagnosis asDead(Diagnosis suspicion) {
@@ -44,18 +44,18 @@ public final class PromotedNodeDiagnoser {
     }
     List<NodeObservations> respondingNodes =
         observations.others().stream().filter(node -> node.current().isPresent()).toList();
-    long sinceNanos = promotedNode.unusableSince().orElseThrow();
-    HostPort address = promotedNode.node().replicationAddress();
+    long unusableSinceNanos = promotedNode.unusableSince().orElseThrow();
+    HostPort replicationAddress = promotedNode.node().replicationAddress();
     return !respondingNodes.isEmpty()
-        && respondingNodes.stream().allMatch(node -> node.respondedSince(sinceNanos))
-        && respondingNodes.stream().noneMatch(node -> streamsFrom(node, address));
+        && respondingNodes.stream().allMatch(node -> node.respondedSince(unusableSinceNanos))
+        && respondingNodes.stream().noneMatch(node -> streamsFrom(node, replicationAddress));
   }
 
-  private static boolean streamsFrom(NodeObservations node, HostPort address) {
+  private static boolean streamsFrom(NodeObservations node, HostPort replicationAddress) {
     return node.current()
         .map(ServerState::receiver)
         .filter(ServerState.Receiver::streaming)
-        .filter(receiver -> receiver.from() == null || address.equals(receiver.from()))
+        .filter(receiver -> receiver.from() == null || replicationAddress.equals(receiver.from()))
         .isPresent();
   }
 

@@ -17,17 +17,17 @@ import org.jspecify.annotations.Nullable;
 final class ReplayWaitDetector {
   private static final long SAMPLE_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
-  private WaitingCommits sample = WaitingCommits.NONE;
+  private WaitingCommits sampledCommits = WaitingCommits.NONE;
   private @Nullable Long sampledNanos;
-  private boolean flushed;
-  private boolean suspected;
-  private boolean confirmed;
+  private boolean sampleFlushed;
+  private boolean replayWaitSuspected;
+  private boolean replayWaitConfirmed;
 
   synchronized void reset() {
-    sample = WaitingCommits.NONE;
-    flushed = false;
-    suspected = false;
-    confirmed = false;
+    sampledCommits = WaitingCommits.NONE;
+    sampleFlushed = false;
+    replayWaitSuspected = false;
+    replayWaitConfirmed = false;
   }
 
   /**
@@ -39,15 +39,15 @@ final class ReplayWaitDetector {
     if (replayingStandbys.containsAll(flushingStandbys)) {
       reset();
     }
-    suspected =
+    replayWaitSuspected =
         flushingStandbys.stream().anyMatch(setting::counts)
             && replayingStandbys.stream().noneMatch(setting::counts);
-    return confirmed ? replayingStandbys : flushingStandbys;
+    return replayWaitConfirmed ? replayingStandbys : flushingStandbys;
   }
 
   synchronized boolean needsSample(long nowNanos) {
-    return suspected
-        && !confirmed
+    return replayWaitSuspected
+        && !replayWaitConfirmed
         && (sampledNanos == null || nowNanos - sampledNanos >= SAMPLE_INTERVAL_NANOS);
   }
 
@@ -59,11 +59,11 @@ final class ReplayWaitDetector {
    */
   synchronized void recordSample(WaitingCommits waiting, Lsn standbyFlushLsn, long nowNanos) {
     sampledNanos = nowNanos;
-    if (Collections.disjoint(sample.transactionIds(), waiting.transactionIds())) {
-      sample = waiting;
-    } else if (flushed) {
-      confirmed = true;
+    if (Collections.disjoint(sampledCommits.transactionIds(), waiting.transactionIds())) {
+      sampledCommits = waiting;
+    } else if (sampleFlushed) {
+      replayWaitConfirmed = true;
     }
-    flushed = standbyFlushLsn.compareTo(sample.position()) >= 0;
+    sampleFlushed = standbyFlushLsn.compareTo(sampledCommits.position()) >= 0;
   }
 }

@@ -9,7 +9,7 @@ final class RetryTimer {
   private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(5));
 
   private final Time time;
-  private long failures;
+  private long failureCount;
   private long notBeforeNanos;
 
   RetryTimer(Time time) {
@@ -17,12 +17,12 @@ final class RetryTimer {
   }
 
   boolean isBackingOff() {
-    return failures > 0 && time.nanoTime() - notBeforeNanos < 0;
+    return failureCount > 0 && time.nanoTime() - notBeforeNanos < 0;
   }
 
   void backOff() {
-    failures++;
-    notBeforeNanos = time.nanoTime() + BACKOFF.delay(failures).toNanos();
+    failureCount++;
+    notBeforeNanos = time.nanoTime() + BACKOFF.delay(failureCount).toNanos();
   }
 
   /**
@@ -30,11 +30,11 @@ final class RetryTimer {
    * wal_retrieve_retry_interval}, PostgreSQL manual, 19.6.3).
    */
   void backOffToMax() {
-    failures = Integer.MAX_VALUE;
+    failureCount = Integer.MAX_VALUE;
     backOff();
   }
 
   void reset() {
-    failures = 0;
+    failureCount = 0;
   }
 }

@@ -24,7 +24,7 @@ final class StandbyAvailability {
 
   private record Progress(@Nullable Lsn confirmed, long atNanos, boolean caughtUp) {}
 
-  private final Map<String, Progress> progress = new HashMap<>();
+  private final Map<String, Progress> progressByStandby = new HashMap<>();
   private final Predicate<ServerState> requiresReplay;
 
   /**
@@ -36,7 +36,7 @@ final class StandbyAvailability {
 
   /** Starts over, so that the standbys get time to reconnect after an outage of the primary. */
   void reset() {
-    progress.clear();
+    progressByStandby.clear();
   }
 
   /**
@@ -48,12 +48,12 @@ final class StandbyAvailability {
     Policy policy = observations.cluster().policy();
     long timeout = Math.max(policy.writeStallLimit().toNanos(), policy.silenceLimit().toNanos());
     SynchronousSetting setting = SynchronousSetting.of(primary.synchronousStandbyNames());
-    progress.keySet().removeIf(name -> observations.cluster().node(name).isEmpty());
+    progressByStandby.keySet().removeIf(name -> observations.cluster().node(name).isEmpty());
     Set<String> availableStandbys = new HashSet<>();
     for (NodeObservations standby : observations.others()) {
       String name = standby.node().name();
       Progress now = updateProgress(standby, primary, probedNanos);
-      progress.put(name, now);
+      progressByStandby.put(name, now);
       if (probedNanos - now.atNanos() < timeout && (setting.counts(name) || now.caughtUp())) {
         availableStandbys.add(name);
       }
@@ -62,25 +62,25 @@ final class StandbyAvailability {
   }
 
   private Progress updateProgress(NodeObservations standby, ServerState primary, long probedNanos) {
-    String name = standby.node().name();
-    Progress before = progress.get(name);
+    String standbyName = standby.node().name();
+    Progress previous = progressByStandby.get(standbyName);
     Lsn confirmedLsn =
         primary.senders().stream()
-            .filter(it -> it.name().equals(name) && it.state().equals("streaming"))
+            .filter(it -> it.name().equals(standbyName) && it.state().equals("streaming"))
             .map(sender -> confirmedPosition(primary, sender, standby))
             .max(Comparator.naturalOrder())
             .orElse(null);
     if (confirmedLsn == null) {
       return new Progress(
           null,
-          before == null ? standby.unusableSince().orElse(probedNanos) : before.atNanos(),
+          previous == null ? standby.unusableSince().orElse(probedNanos) : previous.atNanos(),
           false);
     }
-    long lag = primary.position().bytesAheadOf(confirmedLsn);
-    if (lag <= 0 || (before != null && !confirmedLsn.equals(before.confirmed()))) {
-      return new Progress(confirmedLsn, probedNanos, lag <= MAX_LAG_BYTES);
+    long lagBytes = primary.position().bytesAheadOf(confirmedLsn);
+    if (lagBytes <= 0 || (previous != null && !confirmedLsn.equals(previous.confirmed()))) {
+      return new Progress(confirmedLsn, probedNanos, lagBytes <= MAX_LAG_BYTES);
     }
-    return before == null ? new Progress(confirmedLsn, probedNanos, false) : before;
+    return previous == null ? new Progress(confirmedLsn, probedNanos, false) : previous;
   }
 
   /**

@@ -53,7 +53,7 @@ final class StandbyRepointer {
 
   private final SupervisorContext supervisorContext;
   private final SnapshotFactory snapshotFactory;
-  private final Map<NodeId, Attempts> attempts = new HashMap<>();
+  private final Map<NodeId, Attempts> attemptsByNode = new HashMap<>();
 
   /** The last message per node, to suppress duplicates. */
   private final Map<NodeId, String> lastMessages = new ConcurrentHashMap<>();
@@ -83,11 +83,11 @@ final class StandbyRepointer {
         Stream.concat(
                 RepointCandidate.disconnected(observations).stream(),
                 RepointCandidate.cascades(observations).stream()
-                    .filter(cascade -> !isIntentional(cascade)))
+                    .filter(cascade -> !isIntentionalUpstream(cascade)))
             .toList();
     Set<NodeId> ids =
         Set.copyOf(candidates.stream().map(candidate -> candidate.node().id()).toList());
-    attempts.keySet().retainAll(ids);
+    attemptsByNode.keySet().retainAll(ids);
     lastMessages.keySet().retainAll(ids);
     connectingNodes.retainAll(ids);
 
@@ -96,14 +96,14 @@ final class StandbyRepointer {
     }
     Map<Node, ParallelExecutor.Task<Node>> dueTasks = new HashMap<>();
     for (RepointCandidate candidate : candidates) {
-      if (canRepoint(candidate) && isDue(candidate.node().id())) {
+      if (canRepoint(candidate) && isRepointDue(candidate.node().id())) {
         dueTasks.put(candidate.node(), _ -> repoint(candidate, token));
       }
     }
     if (observations.others().stream()
-        .anyMatch(node -> !isIntentional(node.node(), observations.cluster()))) {
+        .anyMatch(node -> !isIntentionalUpstream(node.node(), observations.cluster()))) {
       for (RepointCandidate directStandby : RepointCandidate.direct(observations)) {
-        if (canRepoint(directStandby) && !isIntentional(directStandby)) {
+        if (canRepoint(directStandby) && !isIntentionalUpstream(directStandby)) {
           dueTasks.put(directStandby.node(), _ -> recordDirectUpstream(directStandby, token));
         }
       }
@@ -130,20 +130,20 @@ final class StandbyRepointer {
     NodeObservations primary = observations.primary().orElseThrow();
     int reattachedCount = 0;
     for (NodeObservations standby : observations.others()) {
-      RepointCandidate left = new RepointCandidate(observations, standby, primary);
+      RepointCandidate repointCandidate = new RepointCandidate(observations, standby, primary);
       try {
         String upstream = recordIntent(observations.cluster(), standby.node(), token);
         if (upstream.isEmpty()) {
           throw new NodeOperationException(false, "its previous upstream is unknown");
         }
-        HostPort address = primary.node().replicationAddress();
+        HostPort primaryAddress = primary.node().replicationAddress();
         supervisorContext
             .servers()
-            .reattach(standby.node(), ConnectionString.pointingTo(upstream, address));
+            .reattach(standby.node(), ConnectionString.pointingTo(upstream, primaryAddress));
         reattachedCount++;
       } catch (NodeOperationException failure) {
         emitOnce(
-            left,
+            repointCandidate,
             "node.follow_failed",
             "%s has no upstream and cannot act as a witness for %s: %s; set primary_conninfo on the standby"
                 .formatted(standby.node().name(), primary.node().name(), failure.reason()));
@@ -159,11 +159,11 @@ final class StandbyRepointer {
     return repointingNodes.isEmpty() && !snapshotFactory.rejoining().contains(standby.node().id());
   }
 
-  private boolean isIntentional(RepointCandidate standby) {
-    return isIntentional(standby.node(), standby.cluster().cluster());
+  private boolean isIntentionalUpstream(RepointCandidate standby) {
+    return isIntentionalUpstream(standby.node(), standby.cluster().cluster());
   }
 
-  private boolean isIntentional(Node standby, Cluster cluster) {
+  private boolean isIntentionalUpstream(Node standby, Cluster cluster) {
     return Objects.equals(verifiedUpstreamTerms.get(standby.id()), cluster.term());
   }
 
@@ -176,18 +176,18 @@ final class StandbyRepointer {
     repointingNodes.clear();
   }
 
-  private boolean isDue(NodeId node) {
+  private boolean isRepointDue(NodeId node) {
     long now = supervisorContext.nanoTime();
-    Attempts before = attempts.get(node);
-    if (before == null) {
-      attempts.put(node, new Attempts(0, now + INITIAL_DELAY.toNanos()));
+    Attempts previousAttempts = attemptsByNode.get(node);
+    if (previousAttempts == null) {
+      attemptsByNode.put(node, new Attempts(0, now + INITIAL_DELAY.toNanos()));
       return false;
     }
-    if (now - before.nextNanos() < 0) {
+    if (now - previousAttempts.nextNanos() < 0) {
       return false;
     }
-    long count = before.count() + 1;
-    attempts.put(node, new Attempts(count, now + RETRY_BACKOFF.delay(count).toNanos()));
+    long count = previousAttempts.count() + 1;
+    attemptsByNode.put(node, new Attempts(count, now + RETRY_BACKOFF.delay(count).toNanos()));
     return true;
   }
 
@@ -277,11 +277,11 @@ final class StandbyRepointer {
     Cluster cluster = directStandby.cluster().cluster();
     Node node = directStandby.node();
     try {
-      for (NodeObservations other : directStandby.cluster().others()) {
-        if (!other.node().equals(node)
+      for (NodeObservations otherNode : directStandby.cluster().others()) {
+        if (!otherNode.node().equals(node)
             && supervisorContext
                 .records()
-                .missedReplacement(cluster.id(), other.node().id(), node.id())) {
+                .missedReplacement(cluster.id(), otherNode.node().id(), node.id())) {
           supervisorContext.records().confirmFollow(cluster, node, token);
           break;
         }

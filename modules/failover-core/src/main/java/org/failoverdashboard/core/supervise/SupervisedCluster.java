@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SupervisedCluster {
   /** A shorter suspicion is not recorded as an incident. */
-  private static final Duration RECORD_DELAY = Duration.ofMillis(250);
+  private static final Duration MIN_INCIDENT_DURATION = Duration.ofMillis(250);
 
   /** Twice the default {@code wal_retrieve_retry_interval}. */
   private static final Duration RECONNECT_WINDOW = Duration.ofSeconds(10);
@@ -125,7 +125,7 @@ public final class SupervisedCluster {
         if (hasReasonToReplace(snapshot) && !failoverRunning && isPastSilenceLimit(snapshot)) {
           recordRefusal(snapshot, decision);
         } else {
-          recordIfPersistent(snapshot);
+          recordIncidentIfPersistent(snapshot);
         }
       }
       case UNKNOWN -> {}
@@ -138,10 +138,10 @@ public final class SupervisedCluster {
    */
   private static boolean isPastSilenceLimit(DecisionSnapshot snapshot) {
     ClusterObservations observations = snapshot.observations();
-    long limit = observations.cluster().policy().silenceLimit().toNanos();
+    long silenceLimitNanos = observations.cluster().policy().silenceLimit().toNanos();
     return observations.primary().stream()
         .flatMapToLong(primary -> primary.unusableSince().stream())
-        .anyMatch(sinceNanos -> snapshot.nowNanos() - sinceNanos >= limit);
+        .anyMatch(sinceNanos -> snapshot.nowNanos() - sinceNanos >= silenceLimitNanos);
   }
 
   /** Closes the incident: the primary accepts writes, or the cluster needs no primary. */
@@ -173,13 +173,13 @@ public final class SupervisedCluster {
    * no leader instance, so each instance opens and closes its own incident.
    */
   void recordRefusal(DecisionSnapshot snapshot, Decision decision) {
-    if (!recordIfPersistent(snapshot)) {
+    if (!recordIncidentIfPersistent(snapshot)) {
       return;
     }
     OpenIncident open = openIncident(snapshot);
     boolean leading = supervisorContext.leadership().leading();
     if (!leading && snapshot.circumstances().controlDatabaseUp()) {
-      storeIfLocal(open);
+      storeIncidentIfLocal(open);
       return;
     }
     if (!leading) {
@@ -187,10 +187,10 @@ public final class SupervisedCluster {
     }
     open.suspected(snapshot.diagnosis());
     Decision finalDecision = RuleTable.afterTimedGuards(snapshot, decision);
-    Optional<Duration> delay = RuleTable.failsOverIn(snapshot, finalDecision);
-    open.blocked(finalDecision, delay);
-    waitDeadlineNanos = snapshot.nowNanos() + delay.orElse(Duration.ZERO).toNanos();
-    transition(delay.isPresent() ? Trigger.DELAY : Trigger.BLOCK);
+    Optional<Duration> failoverDelay = RuleTable.failsOverIn(snapshot, finalDecision);
+    open.blocked(finalDecision, failoverDelay);
+    waitDeadlineNanos = snapshot.nowNanos() + failoverDelay.orElse(Duration.ZERO).toNanos();
+    transition(failoverDelay.isPresent() ? Trigger.DELAY : Trigger.BLOCK);
   }
 
   /** Records that a failover or switchover cannot continue. */
@@ -224,10 +224,10 @@ public final class SupervisedCluster {
     };
   }
 
-  private boolean recordIfPersistent(DecisionSnapshot snapshot) {
+  private boolean recordIncidentIfPersistent(DecisionSnapshot snapshot) {
     OpenIncident open = openIncident(snapshot);
     lastUnusableNanos = snapshot.nowNanos();
-    boolean persistent = open.lasts(RECORD_DELAY);
+    boolean persistent = open.lasts(MIN_INCIDENT_DURATION);
     if (persistent && supervisorContext.leadership().leading()) {
       open.suspected(snapshot.diagnosis());
       store(open);
@@ -248,14 +248,14 @@ public final class SupervisedCluster {
     OpenIncident open = incident;
     if (open == null) {
       NodeObservations primary = snapshot.primary().orElse(null);
-      OptionalLong sinceNanos = primary == null ? OptionalLong.empty() : outageStartNanos(primary);
+      OptionalLong startNanos = primary == null ? OptionalLong.empty() : outageStartNanos(primary);
       open =
           new OpenIncident(
               supervisorContext.emitter().newId(),
               snapshot.cluster().name(),
               primary == null ? "" : primary.node().name(),
               primary == null ? "" : primary.node().region(),
-              OptionalLong.of(sinceNanos.orElse(snapshot.nowNanos())),
+              OptionalLong.of(startNanos.orElse(snapshot.nowNanos())),
               supervisorContext.observer(),
               supervisorContext.emitter());
       incident = open;
@@ -276,10 +276,10 @@ public final class SupervisedCluster {
     return resumeIncident(claim.incident(), claim.electorate().oldPrimaryName());
   }
 
-  public OpenIncident resumeIncident(UUID id, String primary) {
+  public OpenIncident resumeIncident(UUID incidentId, String primary) {
     OpenIncident open = incident;
-    if (open == null || !open.id().equals(id)) {
-      open = restoreIncident(id, primary, OptionalLong.empty());
+    if (open == null || !open.id().equals(incidentId)) {
+      open = restoreIncident(incidentId, primary, OptionalLong.empty());
     }
     return open;
   }
@@ -287,16 +287,16 @@ public final class SupervisedCluster {
   /**
    * @param sinceNanos when the incident began; empty if its start was recorded earlier
    */
-  private OpenIncident restoreIncident(UUID id, String primary, OptionalLong sinceNanos) {
+  private OpenIncident restoreIncident(UUID incidentId, String primary, OptionalLong sinceNanos) {
     if (incident != null) {
-      storeIfLocal(incident);
-      if (incident.recorded() && !incident.id().equals(id)) {
+      storeIncidentIfLocal(incident);
+      if (incident.recorded() && !incident.id().equals(incidentId)) {
         displacedIncident = new RecordedIncident(incident.id(), cluster, incident.primary());
       }
     }
     OpenIncident open =
         new OpenIncident(
-            id,
+            incidentId,
             clusterName(),
             primary,
             "",
@@ -319,25 +319,25 @@ public final class SupervisedCluster {
    * @param claimedCluster the cluster as it was decided on
    */
   public OpenIncident openRequestedIncident(
-      PendingOperation operation, Decision decision, UUID id, Cluster claimedCluster) {
+      PendingOperation operation, Decision decision, UUID incidentId, Cluster claimedCluster) {
     String primary =
         Optional.ofNullable(claimedCluster.primary())
             .flatMap(claimedCluster::node)
             .map(Node::name)
             .orElse("");
     OptionalLong now = OptionalLong.of(supervisorContext.nanoTime());
-    OpenIncident open = restoreIncident(id, primary, now);
+    OpenIncident open = restoreIncident(incidentId, primary, now);
     Map<String, Object> payload = DecisionPayload.of(decision);
     payload.put("kind", operation.kind().name());
     payload.put("primary", primary);
     payload.put("operation", operation.id().toString());
     payload.put("term", claimedCluster.term() + 1);
-    String target =
+    String targetName =
         Optional.ofNullable(decision.subject())
             .flatMap(claimedCluster::node)
             .map(Node::name)
             .orElse("");
-    payload.put("target", target);
+    payload.put("target", targetName);
     open.phase(IncidentPhase.ORDERED, operation.by(), operation.reason(), payload);
     transition(Trigger.START);
     return open;
@@ -396,7 +396,7 @@ public final class SupervisedCluster {
   }
 
   /** Stores an incident that only this instance knows, in case this instance cannot close it. */
-  private void storeIfLocal(OpenIncident open) {
+  private void storeIncidentIfLocal(OpenIncident open) {
     if (open.closesLocally()) {
       store(open);
     }
@@ -470,13 +470,13 @@ public final class SupervisedCluster {
    * until the failover is resumed and ended again.
    */
   void markRecordedAsRunning(FailoverClaim claim) {
-    UUID id = claim.id();
+    UUID incidentId = claim.id();
     heldClaim.updateAndGet(current ->
-        current == null || !current.failover().equals(id)
+        current == null || !current.failover().equals(incidentId)
             ? current
             : switch (current.stage()) {
               case UNDER_WAY -> current;
-              case ENDED -> new Acting(id, Stage.FOUND_RUNNING);
+              case ENDED -> new Acting(incidentId, Stage.FOUND_RUNNING);
               case FOUND_RUNNING -> null;
             });
   }
@@ -508,8 +508,8 @@ public final class SupervisedCluster {
 
   /** Creates the failover for a claim. Pass its result to {@link #endedIncidentId}. */
   Failover createFailover(FailoverClaim claim, OpenIncident open) {
-    FailoverListener report = open.report(claim.electorate().cluster().name(), claim.term());
-    return supervisorContext.createFailover(withExclusions(claim), report, advisor);
+    FailoverListener listener = open.report(claim.electorate().cluster().name(), claim.term());
+    return supervisorContext.createFailover(withExclusions(claim), listener, advisor);
   }
 
   void execute(FailoverClaim claim, OpenIncident open, FailoverAction failoverAction)
@@ -531,9 +531,9 @@ public final class SupervisedCluster {
             .node(Objects.requireNonNull(claim.target()))
             .or(() -> claimedCluster.node(claim.electorate().oldPrimary()))
             .orElseThrow();
-    SwitchoverListener report = open.report(claimedCluster.name(), claim.term());
+    SwitchoverListener listener = open.report(claimedCluster.name(), claim.term());
     switch (action.of(
-        supervisorContext.createSwitchover(withExclusions(claim), target, report, advisor))) {
+        supervisorContext.createSwitchover(withExclusions(claim), target, listener, advisor))) {
       case FailoverResult.Completed _, FailoverResult.Abandoned _ -> {
         markEndRecorded();
         // A planned switchover starts no cool-down.
@@ -554,9 +554,9 @@ public final class SupervisedCluster {
 
   /** Returns the rollback reason, or null if this instance started no rollback. */
   @Nullable String rollbackReason(FailoverClaim claim) {
-    Undoing current = undoing;
-    return current != null && current.switchover().id().equals(claim.id())
-        ? current.reason()
+    Undoing currentRollback = undoing;
+    return currentRollback != null && currentRollback.switchover().id().equals(claim.id())
+        ? currentRollback.reason()
         : null;
   }
 

@@ -47,11 +47,11 @@ final class SynchronousStandbyManager {
   /** The background work on one node. The task uses the timer only while it is running. */
   private final class Worker {
     private final RetryTimer retry = new RetryTimer(context.time());
-    private volatile boolean running;
+    private volatile boolean taskRunning;
     private ParallelExecutor.@Nullable Pending<Node> task;
 
     void start(Node node, Change change) {
-      running = true;
+      taskRunning = true;
       task =
           context
               .together()
@@ -65,7 +65,7 @@ final class SynchronousStandbyManager {
                     } catch (NodeOperationException error) {
                       context.errors().failed("update synchronous_standby_names", error);
                     } finally {
-                      running = false;
+                      taskRunning = false;
                     }
                     return node;
                   });
@@ -95,7 +95,7 @@ final class SynchronousStandbyManager {
     if (primary == null
         || !primary.acceptsWrites()
         || primary.node().maintenance()
-        || !mayChange(snapshot)) {
+        || !mayChangeStandbyNames(snapshot)) {
       cancel();
       return false;
     }
@@ -125,13 +125,13 @@ final class SynchronousStandbyManager {
       }
       return false;
     }
-    Applied last = applied;
-    if (last != null
-        && last.revision() == cluster.quorumRevision()
-        && last.names().equals(target)
+    Applied lastApplied = applied;
+    if (lastApplied != null
+        && lastApplied.revision() == cluster.quorumRevision()
+        && lastApplied.names().equals(target)
         && target.equals(current)
         && ManagedQuorumRules.recorded(cluster, state).isPresent()) {
-      ManagedQuorumRules.afterChange(cluster, state, last.position())
+      ManagedQuorumRules.afterChange(cluster, state, lastApplied.position())
           .ifPresent(quorum ->
               start(observed, primary.node(), () -> recordQuorum(context, cluster, quorum, token)));
     } else {
@@ -146,7 +146,7 @@ final class SynchronousStandbyManager {
   /** Cancels all changes and waits for them to stop. */
   void cancel() throws InterruptedException {
     for (Worker worker : workers.values()) {
-      if (worker.running && worker.task != null) {
+      if (worker.taskRunning && worker.task != null) {
         worker.task.cancel();
       }
     }
@@ -183,7 +183,7 @@ final class SynchronousStandbyManager {
         context.servers().waitingCommits(primary), flushLsn, context.time().nanoTime());
   }
 
-  private boolean mayChange(DecisionSnapshot snapshot) {
+  private boolean mayChangeStandbyNames(DecisionSnapshot snapshot) {
     Cluster cluster = snapshot.cluster();
     boolean solePrimary =
         switch (snapshot.diagnosis().kind()) {
@@ -224,11 +224,11 @@ final class SynchronousStandbyManager {
   private void applySetting(
       Cluster cluster, Node primary, ServerState state, String target, long token)
       throws NodeOperationException, InterruptedException {
-    Optional<Lsn> position = changePrimary(context, cluster, state, target, token);
+    Optional<Lsn> appliedLsn = changePrimary(context, cluster, state, target, token);
     applied =
-        position.map(it -> new Applied(cluster.quorumRevision() + 1, target, it)).orElse(null);
-    String before = state.synchronousStandbyNames();
-    if (!target.equals(before)) {
+        appliedLsn.map(it -> new Applied(cluster.quorumRevision() + 1, target, it)).orElse(null);
+    String previousNames = state.synchronousStandbyNames();
+    if (!target.equals(previousNames)) {
       context
           .emitter()
           .write(
@@ -236,17 +236,17 @@ final class SynchronousStandbyManager {
               "cluster.synchronous_standbys_changed",
               context.observer(),
               null,
-              describe(primary, target),
+              describeSetting(primary, target),
               Map.of(
                   "node",
                   primary.name(),
                   "synchronous_standby_names",
                   target,
                   "instead_of",
-                  before));
+                  previousNames));
     }
     context.monitors().probeNow(cluster.id(), List.of(primary), PROBE_TIMEOUT);
-    if (position.isEmpty() && !target.isBlank()) {
+    if (appliedLsn.isEmpty() && !target.isBlank()) {
       throw new NodeOperationException(
           false, primary.name() + " has not applied its synchronous_standby_names yet");
     }
@@ -264,7 +264,7 @@ final class SynchronousStandbyManager {
             primary, state, target, () -> recordQuorum(context, cluster, quorum, token));
   }
 
-  private static String describe(Node primary, String setting) {
+  private static String describeSetting(Node primary, String setting) {
     if (setting.isBlank()) {
       return primary.name() + " acknowledges commits alone, because no standby is available";
     }
@@ -286,7 +286,7 @@ final class SynchronousStandbyManager {
 
   private void start(ClusterObserved observed, Node node, Change change) {
     Worker worker = workers.computeIfAbsent(node.id(), _ -> new Worker());
-    if (!worker.running && !worker.retry.isBackingOff()) {
+    if (!worker.taskRunning && !worker.retry.isBackingOff()) {
       worker.start(
           node,
           () -> {

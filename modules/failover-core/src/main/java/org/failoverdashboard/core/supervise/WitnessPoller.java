@@ -44,7 +44,7 @@ final class WitnessPoller {
   private @Nullable Failure failure;
   private long failureSeenNanos;
   private long nextRoundNanos;
-  private long slowRounds;
+  private long slowRoundCount;
 
   WitnessPoller(SupervisorContext supervisorContext, SnapshotFactory snapshotFactory) {
     this.supervisorContext = supervisorContext;
@@ -68,7 +68,7 @@ final class WitnessPoller {
         // Do not sleep: this thread must stay free for new observations and requests.
         return NextEvaluation.WHEN_WOKEN;
       }
-      if (slowRounds == 0) {
+      if (slowRoundCount == 0) {
         time.sleep(Duration.ofNanos(nextRoundNanos - now));
       }
     }
@@ -78,15 +78,15 @@ final class WitnessPoller {
             .map(NodeObservations::node)
             .toList();
     supervisorContext.monitors().probeNow(observations.cluster().id(), witnesses, PROBE_TIMEOUT);
-    slowRounds = pollFast ? 0 : slowRounds + 1;
+    slowRoundCount = pollFast ? 0 : slowRoundCount + 1;
     Backoff backoff = new Backoff(LIMIT_MARGIN, observations.cluster().policy().probeInterval());
     now = time.nanoTime();
     nextRoundNanos =
-        now + (pollFast ? fastDelay(current, now) : backoff.delay(slowRounds).toNanos());
+        now + (pollFast ? fastPollDelay(current, now) : backoff.delay(slowRoundCount).toNanos());
     return NextEvaluation.AT_ONCE;
   }
 
-  private long fastDelay(Failure current, long now) {
+  private long fastPollDelay(Failure current, long now) {
     long scaledDelay =
         MIN_DELAY.toNanos() * Math.clamp(snapshotFactory.suspected(), 1, MAX_DELAY_FACTOR);
     return Math.max(scaledDelay, Math.min(current.nanosUntilLimit(now), LIMIT_MARGIN.toNanos()));

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class ResumePreviewTest {
   @Test
-  void namesTheFailoverThatResumingWouldStart() {
+  void previewNamesFailoverThatResumingWouldStart() {
     ResumePreview preview =
         ResumePreview.of(TestCluster.deadPrimary().paused().snapshot(), Readiness.NO_FINDINGS);
 

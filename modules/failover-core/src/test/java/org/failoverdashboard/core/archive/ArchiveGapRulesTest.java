@@ -25,7 +25,7 @@ class ArchiveGapRulesTest {
   private @Nullable ArchiveConfirmation confirmation;
 
   @Test
-  void gapEndsBeforeTheSegmentOfTheFork() {
+  void archiveGapEndsBeforeSegmentOfTimelineFork() {
     assertThat(singleGap().files())
         .isEqualTo("000000010000000000000005 to 000000010000000000000007 (3 segments)");
     history = TimelineHistory.parse(2, "1 0/8000000");
@@ -55,20 +55,20 @@ class ArchiveGapRulesTest {
   }
 
   @Test
-  void noGapWithoutEarlierArchivingOrAfterAnUpgrade() {
+  void reportsNoGapWithoutEarlierArchivingOrAfterUpgrade() {
     assertThat(rules().apply(null, List.of()).open()).isEmpty();
     assertThat(rules().apply(new ArchivePosition("old", "other", 1, 5, false), List.of()).open())
         .isEmpty();
   }
 
   @Test
-  void noGapIfTheStandbyArchivedToo() {
+  void reportsNoGapIfStandbyAlsoArchived() {
     archiveAlways = true;
     assertThat(findGaps()).isEmpty();
   }
 
   @Test
-  void primaryWithoutArchivingCannotRepair() {
+  void primaryWithoutArchivingCannotRepairGap() {
     method = BackfillMethod.NONE;
     assertThat(singleGap().repairable()).isEmpty();
     assertThat(singleGap().unrepairable()).contains(singleGap());
@@ -76,7 +76,7 @@ class ArchiveGapRulesTest {
   }
 
   @Test
-  void removedSegmentsRemainAfterABackfill() {
+  void removedSegmentsRemainUnrepairableAfterBackfill() {
     oldestSegments = Map.of(1, 7L, 2, 8L);
     assertThat(singleGap().repairable().map(ArchiveGap::files)).contains(NAMES.name(1, 7));
     backfilledFiles = Set.of(NAMES.name(1, 7));
@@ -85,13 +85,13 @@ class ArchiveGapRulesTest {
   }
 
   @Test
-  void failedSegmentKeepsTheGapOpen() {
+  void segmentThatFailedToArchiveKeepsGapOpen() {
     backfilledFiles = Set.of(NAMES.name(1, 5), NAMES.name(1, 7));
     assertThat(singleGap().files()).isEqualTo(NAMES.name(1, 6));
   }
 
   @Test
-  void onlyTheFormerPrimarysStatisticsCloseTheGap() {
+  void onlyFormerPrimarysArchiverStatisticsCloseGap() {
     otherArchivers = List.of(standbyArchiver("third"));
     assertThat(findGaps()).hasSize(1);
     otherArchivers = List.of(standbyArchiver("old"));
@@ -99,7 +99,7 @@ class ArchiveGapRulesTest {
   }
 
   @Test
-  void rejoinClosesTheGapUpToItsPosition() {
+  void rejoinClosesGapUpToRejoinedNodesPosition() {
     ArchiveGapRules.Result first = rules().apply(PREVIOUS_POSITION, List.of());
     confirmation = new ArchiveConfirmation(1, Lsn.parse("0/7000100"));
     assertThat(singleGap().files()).isEqualTo(NAMES.name(1, 7));

@@ -21,13 +21,13 @@ class AdoptionRulesTest {
   private static final String FENCED_NAMES = FencingStandbyNames.encode("ANY 1 (alpha, beta)", 7);
 
   @Test
-  void refusesStandby() {
+  void refusesToAdoptStandby() {
     assertThat(refusalOf("beta", TestCluster.healthy()))
         .isEqualTo("beta is a standby: request a switchover or a failover to it");
   }
 
   @Test
-  void distinguishesFencedFromReadOnlyNode() {
+  void refusalDistinguishesFencedFromReadOnlyNode() {
     assertThat(
             refusalOf(
                 "beta", TestCluster.healthy().standbyNames(FENCED_NAMES).readOnly("beta", 9, 2)))
@@ -46,7 +46,7 @@ class AdoptionRulesTest {
   }
 
   @Test
-  void refusesUnmonitoredNode() {
+  void refusesToAdoptUnmonitoredNode() {
     NodeId unknownNode = new TestCluster().withNode("delta").node("delta").id();
 
     assertThat(AdoptionRules.decide(TestCluster.healthy().snapshot(), unknownNode))
@@ -63,7 +63,7 @@ class AdoptionRulesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("guardCases")
-  void refusesWhenClusterGuardApplies(String guard, TestCluster cluster) {
+  void refusesAdoptionWhenClusterGuardApplies(String guard, TestCluster cluster) {
     Decision decision = adopt("beta", cluster);
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
@@ -117,7 +117,7 @@ class AdoptionRulesTest {
 
   @ParameterizedTest(name = "{1}")
   @MethodSource("unreplicatedDataCases")
-  void reportsDataOnlyOnPublishedPrimary(TestCluster cluster, String expectedMessage) {
+  void adoptionReportsDataHeldOnlyByPublishedPrimary(TestCluster cluster, String expectedMessage) {
     assertThat(adopt("beta", cluster))
         .returns(DecisionOutcome.ADOPT, Decision::outcome)
         .returns(cluster.node("beta").id(), Decision::subject)
@@ -125,7 +125,7 @@ class AdoptionRulesTest {
   }
 
   @Test
-  void reportsUnpublishedWritableNodes() {
+  void adoptionReportsOtherWritableNodes() {
     assertThat(adopt("alpha", twoPrimaries(1500)).reason())
         .startsWith("alpha is the primary; beta also accepts writes and will be fenced: ")
         .doesNotContain("gamma");
@@ -147,7 +147,7 @@ class AdoptionRulesTest {
   }
 
   @Test
-  void countsWalAfterForkAsAtRisk() {
+  void countsWalAfterTimelineForkAsAtRisk() {
     assertThat(adopt("beta", twoPrimaries(1500)).loss())
         .isEqualTo(new DataLoss.AtRisk(500, "some rows exist only on the published primary"));
     assertThat(adopt("beta", twoPrimaries(1000)).loss()).isNull();

@@ -73,7 +73,7 @@ class CandidateSelectorTest {
   }
 
   @Test
-  void explainsRanking() {
+  void rankingReasonExplainsWhyCandidateWon() {
     assertThat(
             rankingReason(
                 cluster.standbyPosition("beta", 900), cluster.standbyPosition("gamma", 916)))
@@ -142,7 +142,7 @@ class CandidateSelectorTest {
   }
 
   @Test
-  void excludesFormerPrimary() {
+  void excludesFormerPrimaryFromCandidates() {
     assertThat(
             rankedNames(
                 cluster.standbyPosition("alpha", 2000), cluster.standbyPosition("beta", 900)))
@@ -160,7 +160,7 @@ class CandidateSelectorTest {
   }
 
   @Test
-  void explainsEachIneligibility() {
+  void givesReasonForEachIneligibleStandby() {
     assertThat(
             ineligibilityReason(cluster.neverPromote("beta"), cluster.standbyPosition("beta", 1)))
         .isEqualTo("is marked never to be promoted");

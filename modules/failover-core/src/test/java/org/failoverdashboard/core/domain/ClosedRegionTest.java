@@ -89,7 +89,7 @@ class ClosedRegionTest {
   }
 
   @Test
-  void standbyKeepsUpOnlyWithinLagLimit() {
+  void standbyIsCaughtUpOnlyWithinLagLimit() {
     long maxLag = SwitchoverTargets.MAX_LAG_BYTES;
     DecisionSnapshot laggingSnapshot =
         new TestCluster()

@@ -49,7 +49,7 @@ final class CloudNativePgRulesTest {
   }
 
   @Test
-  void choosesATargetThatTheOperatorCanPromote() {
+  void choosesTargetThatCloudNativePgCanPromote() {
     TestCluster cluster = TestCluster.healthy();
     assertThat(decide(cluster, null, HEALTHY).subject()).isEqualTo(cluster.node("beta").id());
     assertThat(decide(cluster, null, status("alpha", "fenced", null)).reason())
@@ -68,7 +68,7 @@ final class CloudNativePgRulesTest {
   }
 
   @Test
-  void appliesTheChecksOfANativeSwitchover() {
+  void appliesSameChecksAsNativeSwitchover() {
     assertThat(refusalReason(TestCluster.healthy().paused(), HEALTHY)).contains("paused");
     assertThat(refusalReason(TestCluster.deadPrimary(), HEALTHY)).contains("not healthy");
     assertThat(refusalReason(TestCluster.healthy().neverPromote("beta"), HEALTHY))
@@ -78,7 +78,7 @@ final class CloudNativePgRulesTest {
   }
 
   @Test
-  void refusesWhenTheOperatorDisagrees() {
+  void refusesSwitchoverWhenCloudNativePgStatusConflicts() {
     TestCluster cluster = TestCluster.healthy();
     assertThat(refusalReason(cluster, status("gamma", "running", null))).contains("reports gamma");
     assertThat(refusalReason(cluster, status("alpha", "not ready", null)))
@@ -91,7 +91,7 @@ final class CloudNativePgRulesTest {
   }
 
   @Test
-  void leavesFailoverToTheOperator() {
+  void leavesFailoverToCloudNativePg() {
     assertThat(
             PatroniRules.decide(
                     TestCluster.deadPrimary().snapshot(), DecisionOutcome.FAIL_OVER, null, HEALTHY)

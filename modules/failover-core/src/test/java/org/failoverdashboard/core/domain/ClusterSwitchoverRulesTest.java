@@ -105,7 +105,7 @@ class ClusterSwitchoverRulesTest {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void startsOnlyWhenAllPreconditionsHold(Case it) {
+  void clusterSwitchoverStartsOnlyWhenAllPreconditionsHold(Case it) {
     Decision decision =
         ClusterSwitchoverRules.decide(
             it.main().snapshot(),

@@ -37,7 +37,7 @@ class CommitAloneRulesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("refusalCases")
-  void refusesWhenNotStalledOrVetoed(String rule, TestCluster cluster) {
+  void refusesCommitsWithoutStandbyWhenNotStalledOrVetoed(String rule, TestCluster cluster) {
     Decision decision = CommitAloneRules.decide(cluster.snapshot());
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);

@@ -62,7 +62,7 @@ class DataLossEstimatorTest {
   }
 
   @Test
-  void asynchronousReplicationIsAtRisk() {
+  void asynchronousReplicationPutsDataAtRisk() {
     cluster.standbyNames("");
 
     assertThat(
@@ -74,7 +74,7 @@ class DataLossEstimatorTest {
 
   /** The standbys may still lack commits from before the change. */
   @Test
-  void recentlyEnabledSynchronousReplicationIsAtRisk() {
+  void recentlyEnabledSynchronousReplicationLeavesDataAtRisk() {
     cluster.standbyNames("").writes("alpha", 900).standbyNames("ANY 1 (beta, gamma)");
     cluster.writes("alpha", 1000).streams("beta", 500).streams("gamma", 500).refuses("alpha");
 
@@ -86,7 +86,7 @@ class DataLossEstimatorTest {
 
   /** A standby's settings say nothing of what its primary waited for. */
   @Test
-  void settingsAreUnknownWhenPrimaryWasOnlySeenAsStandby() {
+  void synchronousSettingsAreUnknownIfPrimaryWasOnlySeenAsStandby() {
     PreFailoverTopology preFailoverTopology =
         DecisionFacts.electorate(TestCluster.healthy().withPrimary("beta").snapshot())
             .orElseThrow();
@@ -107,7 +107,7 @@ class DataLossEstimatorTest {
 
   /** Choosing a timeline discards the other, whatever its length. */
   @Test
-  void choosingAmongDivergedTimelinesIsAtRisk() {
+  void choosingAmongDivergedTimelinesPutsDataAtRisk() {
     cluster.standbyNames("ANY 2 (beta, gamma)").failoverRequestedTo("gamma", "competing-histories");
     List<StandbyPosition> positions =
         List.of(cluster.standbyPosition("beta", 1000), cluster.standbyPosition("gamma", 1200, 2));
@@ -175,7 +175,7 @@ class DataLossEstimatorTest {
   }
 
   @Test
-  void duplicateReceiverNameEnlargesQuorum() {
+  void duplicateReceiverNameIncreasesSynchronousStandbyCount() {
     assertThat(lossWithBothStandbys().isAtRisk()).isFalse();
 
     cluster.withReceivers("beta", "BETA", "gamma");
@@ -205,7 +205,7 @@ class DataLossEstimatorTest {
   /** A receiver stops only when replay requests more WAL. A cascading one confirms nothing. */
   @ParameterizedTest
   @CsvSource({"gamma, false", "alpha, true"})
-  void runningReceiverIsRiskOnlyWhenConnectedToFormerPrimary(String sender, boolean atRisk) {
+  void runningWalReceiverRisksDataOnlyIfConnectedToFormerPrimary(String sender, boolean atRisk) {
     List<StandbyPosition> positions =
         List.of(receivingPosition("beta", 900, sender), cluster.standbyPosition("gamma", 1000));
 
@@ -218,7 +218,7 @@ class DataLossEstimatorTest {
 
   /** Its extra WAL was never acknowledged, or the other standby would have it too. */
   @Test
-  void runningReceiverIsNoRiskWhenAllStandbysMustConfirm() {
+  void runningWalReceiverRisksNoDataWhenAllStandbysMustConfirm() {
     cluster.standbyNames("ANY 2 (beta, gamma)");
     List<StandbyPosition> positions =
         List.of(receivingPosition("beta", 2000, "alpha"), cluster.standbyPosition("gamma", 1000));
@@ -262,7 +262,7 @@ class DataLossEstimatorTest {
   }
 
   @Test
-  void twoNodesWithSameNameCountAsTwo() {
+  void twoNodesWithSameApplicationNameCountSeparately() {
     cluster.standbyNames("walreceiver").withReceiverName("beta", "walreceiver");
     assertThat(lossWithBothStandbys().isAtRisk()).isFalse();
 
@@ -279,7 +279,7 @@ class DataLossEstimatorTest {
 
   /** A copy of the primary that was given no name of its own reports under the primary's. */
   @Test
-  void receiverWithPrimarysNameEnlargesQuorum() {
+  void receiverWithPrimarysNameIncreasesSynchronousStandbyCount() {
     cluster.withReceivers("alpha", "beta", "gamma");
 
     assertThat(lossWithBothStandbys().describe())
@@ -287,7 +287,7 @@ class DataLossEstimatorTest {
   }
 
   @Test
-  void unlistedReceiverIsNoRisk() {
+  void receiverOutsideSynchronousStandbyNamesRisksNoData() {
     cluster.withReceivers("beta", "gamma", "backup", "backup");
 
     assertThat(lossWithBothStandbys().isAtRisk()).isFalse();
@@ -325,7 +325,7 @@ class DataLossEstimatorTest {
   }
 
   @Test
-  void byteLimitIsInsufficientWhilePrimaryMayBeRunning() {
+  void lossWithinByteLimitIsRefusedWhilePrimaryMayBeRunning() {
     DataLoss risk = new DataLoss.AtRisk(10, "replication is asynchronous");
     cluster.maxLossBytes(100);
     assertThat(refusalRule(risk)).isEmpty();

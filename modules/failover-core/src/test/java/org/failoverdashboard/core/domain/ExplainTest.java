@@ -101,7 +101,7 @@ class ExplainTest {
   }
 
   @Test
-  void nonLeaderPredictsLeadersDecision() {
+  void nonLeaderPredictsSameDecisionAsLeader() {
     cluster.nonLeader();
 
     assertThat(cluster.snapshot().ifPrimaryDied().decide().vetoes())
@@ -272,7 +272,7 @@ class ExplainTest {
   }
 
   @Test
-  void losingEmptyRegionChangesNothing() {
+  void losingRegionWithoutNodesLeavesClusterHealthy() {
     assertThat(cluster.snapshot().ifRegionLost("elsewhere").decide().rule()).isEqualTo("healthy");
   }
 

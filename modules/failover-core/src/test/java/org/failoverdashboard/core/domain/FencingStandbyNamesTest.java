@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FencingStandbyNamesTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "*", "ANY 1 (a, b)", "FIRST 2 (\"a b\", \"c\"\"d\")"})
-  void preservesPreviousValue(String names) {
+  void fencingValuePreservesPreviousStandbyNames(String names) {
     String fenceValue = FencingStandbyNames.encode(names, 8);
 
     assertThat(FencingStandbyNames.isFencingValue(fenceValue)).isTrue();
@@ -18,7 +18,7 @@ class FencingStandbyNamesTest {
   }
 
   @Test
-  void restoresNothingWhenPreviouslyUnset() {
+  void restoresNoStandbyNamesWhenPreviouslyUnset() {
     String fenceValue = FencingStandbyNames.encode(null, 8);
 
     assertThat(FencingStandbyNames.isFencingValue(fenceValue)).isTrue();
@@ -32,7 +32,7 @@ class FencingStandbyNamesTest {
   }
 
   @Test
-  void parsesTerm() {
+  void parsesTermFromFencingValue() {
     assertThat(FencingStandbyNames.termOf(FencingStandbyNames.encode("ANY 1 (a, b)", 12)))
         .hasValue(12);
     assertThat(FencingStandbyNames.termOf(FencingStandbyNames.encode(null, 3))).hasValue(3);
@@ -40,7 +40,7 @@ class FencingStandbyNamesTest {
   }
 
   @Test
-  void newTermKeepsOriginalValue() {
+  void fencingInNewTermKeepsOriginalStandbyNames() {
     String reencodedValue =
         FencingStandbyNames.encode(FencingStandbyNames.encode("ANY 1 (*)", 8), 12);
 

@@ -242,7 +242,7 @@ final class GuardsAndOverridesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("hardBlockCases")
-  void hardBlocksIgnoreAllOverrides(String rule, TestCluster cluster) {
+  void nonOverridableGuardsBlockFailoverDespiteOverrides(String rule, TestCluster cluster) {
     TestCluster requestedCluster =
         cluster.failoverRequested(ManualFailoverRequest.OVERRIDABLE_GUARDS.toArray(String[]::new));
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class MaintenanceRulesTest {
   @Test
-  void onlyTheLastSynchronousStandbyIsProtected() {
+  void onlyLastSynchronousStandbyIsBlockedFromMaintenance() {
     TestCluster cluster =
         TestCluster.healthy().standbyNames("FIRST 1 (beta)").sendsTo("alpha", 1, "beta", "sync");
 
@@ -31,7 +31,7 @@ class MaintenanceRulesTest {
   }
 
   @Test
-  void caughtUpStandbyStreamsTheCurrentTimelineCloseToThePrimary() {
+  void caughtUpRequiresStreamingCurrentTimelineWithLowLag() {
     assertThat(catchUpProblem(TestCluster.healthy())).isEmpty();
     assertThat(catchUpProblem(TestCluster.healthy().streams("beta", 900))).contains("behind");
     assertThat(catchUpProblem(TestCluster.healthy().writes("alpha", 1L << 30))).contains("behind");

@@ -36,7 +36,7 @@ class MassFailureDetectorTest {
 
   @ParameterizedTest(name = "{0} of {1}: {2}")
   @CsvSource({"2, 2, false", "3, 3, true", "3, 9, true", "3, 10, false", "4, 12, true"})
-  void tripsWhenThirdOfFleetFailsAtOnce(int failingCount, int fleetSize, boolean tripped) {
+  void breakerTripsWhenThirdOfFleetFailsAtOnce(int failingCount, int fleetSize, boolean tripped) {
     assertThat(
             massFailures.update(fleet(clusters(failingCount), fleetSize), nanosAt(0)).isPresent())
         .isEqualTo(tripped);
@@ -52,7 +52,7 @@ class MassFailureDetectorTest {
   }
 
   @Test
-  void recoveredClustersDoNotCount() {
+  void recoveredClustersDoNotCountTowardMassFailure() {
     massFailures.update(fleet(clusters(0, 1), 9), nanosAt(0));
     massFailures.update(fleet(clusters(1, 2), 9), nanosAt(1));
 
@@ -60,7 +60,7 @@ class MassFailureDetectorTest {
   }
 
   @Test
-  void staysTrippedWhileEnoughClustersFail() {
+  void breakerStaysTrippedWhileEnoughClustersFail() {
     massFailures.update(fleet(clusters(3), 9), nanosAt(0));
     for (int second = 1; second < 90; second++) {
       assertThat(massFailures.update(fleet(clusters(3), 9), nanosAt(second))).isPresent();
@@ -68,7 +68,7 @@ class MassFailureDetectorTest {
   }
 
   @Test
-  void resetsWhenTooFewClustersStillFail() {
+  void breakerResetsWhenTooFewClustersStillFail() {
     massFailures.update(fleet(clusters(3), 9), nanosAt(0));
 
     assertThat(massFailures.update(fleet(clusters(1), 9), nanosAt(1))).isEmpty();
@@ -76,14 +76,14 @@ class MassFailureDetectorTest {
   }
 
   @Test
-  void resetsAfterLongGapBetweenUpdates() {
+  void breakerResetsAfterLongGapBetweenUpdates() {
     massFailures.update(fleet(clusters(3), 9), nanosAt(0));
 
     assertThat(massFailures.update(fleet(clusters(1), 9), nanosAt(60))).isEmpty();
   }
 
   @Test
-  void releaseExcludesCurrentFailures() {
+  void releasedBreakerIgnoresAlreadyFailingClusters() {
     massFailures.update(fleet(clusters(3), 9), nanosAt(0));
 
     massFailures.release();
@@ -94,7 +94,7 @@ class MassFailureDetectorTest {
   }
 
   @Test
-  void newMassFailureTripsAgainAfterRelease() {
+  void newMassFailureTripsBreakerAgainAfterRelease() {
     massFailures.update(fleet(clusters(3), 9), nanosAt(0));
     massFailures.release();
     massFailures.update(fleet(clusters(0, 3), 9), nanosAt(1));
@@ -104,7 +104,7 @@ class MassFailureDetectorTest {
   }
 
   @Test
-  void clusterCountsAgainAfterRecovery() {
+  void recoveredClusterCountsAgainWhenItFailsAfterRelease() {
     massFailures.update(fleet(clusters(3), 9), nanosAt(0));
     massFailures.release();
     massFailures.update(fleet(List.of(), 9), nanosAt(1));
@@ -113,7 +113,7 @@ class MassFailureDetectorTest {
   }
 
   @Test
-  void releaseHasNoEffectUnlessTripped() {
+  void releaseHasNoEffectUnlessBreakerIsTripped() {
     massFailures.update(fleet(clusters(2), 9), nanosAt(0));
 
     assertThat(massFailures.release()).isFalse();
@@ -123,7 +123,7 @@ class MassFailureDetectorTest {
   }
 
   @Test
-  void reportsStateAsOfLastUpdate() {
+  void reportsMassFailureAsOfLastUpdate() {
     massFailures.update(fleet(clusters(2), 9), nanosAt(0));
     assertThat(massFailures.massFailure(nanosAt(1))).isEmpty();
 
@@ -178,7 +178,7 @@ class MassFailureDetectorTest {
   }
 
   @Test
-  void longStandingFailureDoesNotCount() {
+  void longStandingFailureDoesNotCountTowardMassFailure() {
     massFailures.update(fleet(clusters(1), 9), nanosAt(0));
     for (int second = 1; second <= 70; second++) {
       massFailures.update(fleet(clusters(1), 9), nanosAt(second));
@@ -191,7 +191,7 @@ class MassFailureDetectorTest {
 
   /** Some clusters of the first region may be impossible to fail over. */
   @Test
-  void laterSecondRegionOutageDoesNotTrip() {
+  void laterSecondRegionOutageDoesNotTripBreaker() {
     for (int second = 0; second < 20; second++) {
       assertThat(
               massFailures.update(
@@ -208,7 +208,7 @@ class MassFailureDetectorTest {
 
   /** The single cluster cannot be failed over, so it keeps failing. */
   @Test
-  void regionOutageAfterEarlierSingleFailureDoesNotTrip() {
+  void regionOutageAfterEarlierSingleFailureDoesNotTripBreaker() {
     for (int second = 0; second < 20; second++) {
       assertThat(
               massFailures.update(
@@ -225,7 +225,7 @@ class MassFailureDetectorTest {
 
   @ParameterizedTest(name = "after {0} s: {1}")
   @CsvSource({"10, true", "11, false"})
-  void conflictingEvidenceTripsOnlyEarlyInRegionOutage(int seconds, boolean tripped) {
+  void conflictingEvidenceTripsBreakerOnlyEarlyInRegionOutage(int seconds, boolean tripped) {
     massFailures.update(threeRegionFleet().loseRegions("eu").outageDetector(), nanosAfter(0));
     massFailures.update(threeRegionFleet().loseRegions("eu").outageDetector(), nanosAfter(5));
 
@@ -238,7 +238,7 @@ class MassFailureDetectorTest {
 
   @ParameterizedTest(name = "after {0} s: {1}")
   @CsvSource({"11, true", "60, true", "61, false"})
-  void unexplainedFailureCountsForOneMinute(int seconds, boolean tripped) {
+  void unexplainedFailureCountsTowardMassFailureForOneMinute(int seconds, boolean tripped) {
     for (int second = 0; second < seconds; second++) {
       massFailures.update(fleet(clusters(1), 9), nanosAt(second));
     }
@@ -256,7 +256,7 @@ class MassFailureDetectorTest {
 
   /** Three of nine trip the breaker; three of ten do not. */
   @Test
-  void pausedAndMaintainedClustersAreExcluded() {
+  void pausedAndMaintenanceClustersDoNotCountTowardMassFailure() {
     TestFleet fleet = TestFleet.scattered(10).failPrimaries(0, 1, 2);
     assertThat(massFailures.update(fleet.outageDetector(), TestCluster.NOW)).isEmpty();
 
@@ -280,7 +280,7 @@ class MassFailureDetectorTest {
   }
 
   @Test
-  void resetsWhenRegionOutageExplainsRemainingFailures() {
+  void breakerResetsWhenRegionOutageExplainsRemainingFailures() {
     TestFleet testFleet = new TestFleet().addClusters(3, "eu", "us").addClusters(2, "us", "ap");
     massFailures.update(
         testFleet.failPrimaries(3, 4).loseRegions("eu").outageDetector(), TestCluster.NOW);

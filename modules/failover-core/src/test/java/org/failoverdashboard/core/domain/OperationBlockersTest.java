@@ -50,7 +50,7 @@ class OperationBlockersTest {
   /** Covers refusals by rules, not only by guards. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("overridableCases")
-  void overridableObstacleNamesOverrideAndRisk(String rule, String override, TestCluster cluster) {
+  void overridableBlockerNamesOverrideAndRisk(String rule, String override, TestCluster cluster) {
     OperationBlocker first = failoverBlockers(cluster).getFirst();
 
     assertThat(first.id()).isEqualTo(rule);
@@ -91,7 +91,7 @@ class OperationBlockersTest {
 
   @ParameterizedTest(name = "{0}: {1}")
   @MethodSource("suggestedActionCases")
-  void obstacleWithoutOverrideSuggestsAction(
+  void blockerWithoutOverrideSuggestsAction(
       String id, SuggestedAction suggestedAction, List<OperationBlocker> blockers) {
     assertThat(blockers)
         .singleElement()
@@ -118,7 +118,7 @@ class OperationBlockersTest {
   }
 
   @Test
-  void allowedOperationHasNoObstacles() {
+  void allowedOperationHasNoBlockers() {
     assertThat(failoverBlockers(TestCluster.deadPrimary())).isEmpty();
     assertThat(switchoverBlockers(TestCluster.healthy())).isEmpty();
   }

@@ -85,7 +85,7 @@ class ReadinessRulesTest {
   }
 
   @Test
-  void picksUnblockedStandbyWithoutTarget() {
+  void switchoverWithoutTargetPicksUnblockedStandby() {
     Readiness readiness = readinessWithFinding(false, Severity.FORBIDS_SWITCHOVER, "beta");
 
     assertThat(switchOver(null, readiness).subject()).isEqualTo(cluster.node("gamma").id());
@@ -168,7 +168,8 @@ class ReadinessRulesTest {
   /** A dead primary leaves nothing to be careful of; only where nothing can be done nothing is. */
   @ParameterizedTest
   @CsvSource({"false, FAIL_OVER", "true, REFUSE"})
-  void attemptsFailoverUnlessMonitoredOnly(boolean monitorOnly, DecisionOutcome outcome) {
+  void attemptsFailoverDespiteFindingsUnlessClusterIsMonitorOnly(
+      boolean monitorOnly, DecisionOutcome outcome) {
     Decision decision = TestCluster.deadPrimary().snapshot().decide();
 
     assertThat(
@@ -194,7 +195,8 @@ class ReadinessRulesTest {
     "true, FORBIDS_FAILOVER, not-ready",
     "true, WORTH_KNOWING, primary-dead",
   })
-  void externalManagerPredictsRefusal(boolean monitorOnly, Severity severity, String rule) {
+  void predictsFailoverRefusalForExternallyManagedCluster(
+      boolean monitorOnly, Severity severity, String rule) {
     Readiness readiness = readinessWithFinding(monitorOnly, severity, "alpha");
 
     assertThat(ReadinessRules.predict(cluster.snapshot().ifPrimaryDied(), readiness).rule())

@@ -32,7 +32,7 @@ class RecordMapsTest {
   }
 
   @Test
-  void unknownSealedMemberIsRejectedByName() {
+  void unknownSealedSubtypeIsRejectedWithItsName() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> RecordMaps.read(Map.of("loss", Map.of("is", "Total")), Promise.class))
         .withMessage("Unknown DataLoss: Total");

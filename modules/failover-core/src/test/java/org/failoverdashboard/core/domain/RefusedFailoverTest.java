@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the explanations of refused failovers. */
 class RefusedFailoverTest {
   @Test
-  void namesUnreachableNodeWhenStandbysWereLeftDetached() {
+  void refusalNamesUnreachableNodeWhenStandbysWereLeftDetached() {
     TestCluster cluster =
         TestCluster.leftDetached().refuses("gamma").withDiagnosis(Kind.PRIMARY_SUSPECTED);
 

@@ -183,7 +183,7 @@ class RegionOutageDetectorTest {
   }
 
   @Test
-  void responsesCountFromFirstPrimaryFailureInRegion() {
+  void onlyProbeResponsesAfterRegionsFirstPrimaryFailureCount() {
     RegionOutageDetector view =
         threeRegionFleet().loseRegions("eu").notProbedSinceOutage("ap").outageDetector();
     PrimaryFailure first = new PrimaryFailure("eu", OUTAGE_START_NANOS - 1);
@@ -211,7 +211,7 @@ class RegionOutageDetectorTest {
   }
 
   @Test
-  void noProbeIsOverdueInFirstHalfSecond() {
+  void noProbeIsOverdueInFirstHalfSecondOfOutage() {
     RegionOutageDetector view =
         threeRegionFleet().loseRegions("eu").notProbedSinceOutage("ap").outageDetector();
     long sinceNanos = TestCluster.NOW - Duration.ofMillis(500).toNanos();
@@ -237,7 +237,7 @@ class RegionOutageDetectorTest {
   }
 
   @Test
-  void failuresUpToTenSecondsEarlierBelongToOutage() {
+  void failuresUpToTenSecondsBeforeOutageBelongToIt() {
     RegionOutageDetector view =
         new TestFleet().addClusters(3, "eu", "us", "ap").loseRegions("eu", "ap").outageDetector();
     long sinceNanos = OUTAGE_START_NANOS + Duration.ofSeconds(10).toNanos();

@@ -137,7 +137,7 @@ class RepointCandidateTest {
 
   /** Beta is known as "beta", and gamma calls it "localhost". */
   @Test
-  void identifiesUpstreamByItsLastSenders() {
+  void identifiesUpstreamByItsLastKnownWalSenders() {
     ConnectionString upstream = ConnectionString.parse("host=localhost");
     long laterNanos = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
     TestCluster cascadingCluster =
@@ -161,7 +161,7 @@ class RepointCandidateTest {
 
   /** By a name that leads to whoever is there. */
   @Test
-  void keepsStandbyThatChangedUpstream() {
+  void doesNotRepointStandbyThatChangedItsUpstream() {
     TestCluster changedUpstream =
         new TestCluster()
             .writes("alpha", 1000)
@@ -179,7 +179,7 @@ class RepointCandidateTest {
 
   /** But not while commits wait. */
   @Test
-  void waitsForUpstreamInRestartOrMaintenance() {
+  void doesNotRepointWhileUpstreamRestartsOrIsInMaintenance() {
     ConnectionString upstream = ConnectionString.parse("host=beta");
     long soonNanos = TestCluster.NOW + Duration.ofSeconds(5).toNanos();
     long laterNanos = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
@@ -237,7 +237,7 @@ class RepointCandidateTest {
   }
 
   @Test
-  void recognizesPrimaryAliasThroughSenderList() {
+  void recognizesPrimarysAlternateAddressFromItsWalSenders() {
     TestCluster cluster = TestCluster.healthy().streams("gamma", 1000, 1, "db");
     assertThat(RepointCandidate.direct(cluster.observations()))
         .extracting(candidate -> candidate.node().name())
@@ -364,7 +364,7 @@ class RepointCandidateTest {
 
   /** PostgreSQL refuses what was left before its position; only numbers used twice fool it. */
   @Test
-  void allowsEarlierTimelineWhenHistoryIsUnreadable() {
+  void allowsRepointingFromEarlierTimelineWhenHistoryIsUnreadable() {
     TestCluster unreadableHistory =
         TestCluster.healthy()
             .withPrimary("beta")

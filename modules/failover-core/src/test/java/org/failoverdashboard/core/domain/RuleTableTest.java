@@ -312,7 +312,7 @@ final class RuleTableTest {
   }
 
   @Test
-  void explicitTargetWithOverridesBypassesManualPromotion() {
+  void overriddenFailoverToExplicitTargetProceedsDespiteManualPromotion() {
     TestCluster cluster =
         promotedTooEarly().failoverRequestedTo("gamma", "competing-histories", "loss-not-allowed");
 
@@ -372,7 +372,7 @@ final class RuleTableTest {
   }
 
   @Test
-  void unresponsivePrimaryFailsOverWithQuorumOrPolicyConsent() {
+  void unresponsivePrimaryIsReplacedWithQuorumOrIfPolicyAllows() {
     assertThat(rule(TestCluster.silentPrimary("ANY 1 (beta, gamma)"))).isEqualTo("primary-dead");
     assertThat(
             rule(
@@ -396,7 +396,7 @@ final class RuleTableTest {
   }
 
   @Test
-  void stoppedPrimaryNeedsNoQuorumWhenLossIsAllowed() {
+  void stoppedPrimaryIsReplacedWithoutQuorumWhenLossIsAllowed() {
     TestCluster cluster = TestCluster.deadPrimary().refuses("gamma").maxLossBytes(1);
 
     assertThat(rule(cluster)).isEqualTo("primary-dead");
@@ -494,7 +494,7 @@ final class RuleTableTest {
   }
 
   @Test
-  void fencingTargetsUnpublishedWriter() {
+  void fencesWritableNodeThatIsNotPublishedPrimary() {
     TestCluster cluster = TestCluster.healthy().writes("alpha", 1100, 2).writes("beta", 1100, 1);
 
     assertThat(cluster.snapshot().decide().subject()).isEqualTo(cluster.node("beta").id());
@@ -502,7 +502,7 @@ final class RuleTableTest {
 
   /** Beta failed during its promotion, and the next candidate was promoted and published. */
   @Test
-  void publishedPrimaryWinsOnSameTimeline() {
+  void keepsPublishedPrimaryWhenSecondWriterSharesItsTimeline() {
     TestCluster cluster = TestCluster.healthy().writes("alpha", 1100, 2).writes("beta", 1100, 2);
 
     Decision decision = cluster.snapshot().decide();
@@ -525,7 +525,7 @@ final class RuleTableTest {
   }
 
   @Test
-  void predictsFailoverForHealthyCluster() {
+  void predictsFailoverCandidateForHealthyCluster() {
     Decision decision = TestCluster.healthy().snapshot().ifPrimaryDied().decide();
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);

@@ -34,7 +34,7 @@ class SnapshotPayloadTest {
   }
 
   @Test
-  void roundTripSharesLatestAndLastSuccessfulObservation() {
+  void restoredSnapshotReusesLatestObservationAsLastSuccessful() {
     DecisionSnapshot restored =
         SnapshotPayload.read(SnapshotPayload.of(TestCluster.deadPrimary().snapshot()));
 

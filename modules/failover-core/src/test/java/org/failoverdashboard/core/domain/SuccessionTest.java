@@ -24,7 +24,7 @@ class SuccessionTest {
   }
 
   @Test
-  void requiresHistoryAfterRestart() {
+  void adoptingRestartedNodeRequiresTimelineHistory() {
     TestCluster cluster = TestCluster.deadPrimary().restarted("beta").writes("beta", 1100, 2);
     assertThat(successor(cluster)).isEqualTo("nobody");
 
@@ -34,7 +34,7 @@ class SuccessionTest {
   }
 
   @Test
-  void rejectsNodeThatLacksWal() {
+  void nodeThatLacksWalIsNotSuccessor() {
     TestCluster cluster =
         TestCluster.deadPrimary()
             .restarted("beta")
@@ -67,7 +67,7 @@ class SuccessionTest {
 
   /** It refused the program's password, went on serving, and was lost later. */
   @Test
-  void rejectsNodeWhenStandbyHoldsMoreWal() {
+  void nodeIsNotSuccessorWhenStandbyHoldsMoreWal() {
     TestCluster cluster =
         TestCluster.deadPrimary()
             .restarted("beta")
@@ -81,7 +81,7 @@ class SuccessionTest {
 
   /** The primary was seen in the middle of a record that it never wrote to its end. */
   @Test
-  void ignoresIncompleteLastRecord() {
+  void incompleteLastWalRecordDoesNotDisqualifySuccessor() {
     TestCluster cluster =
         TestCluster.deadPrimary().writes("beta", 1100, 2).withHistory("beta", 2, "1\t0/3D0\tx");
 
@@ -90,7 +90,7 @@ class SuccessionTest {
 
   /** Restored from a backup while nothing was written, it has everything, and is a copy still. */
   @Test
-  void rejectsRestoredCopyWhenPrimaryRestarts() {
+  void restoredCopyIsNotSuccessorWhenPrimaryRestarts() {
     TestCluster cluster =
         TestCluster.healthy()
             .restarted("beta")
@@ -104,7 +104,7 @@ class SuccessionTest {
   }
 
   @Test
-  void keepsBrieflyUnresponsivePrimary() {
+  void brieflyUnresponsivePrimaryHasNoSuccessor() {
     TestCluster cluster =
         TestCluster.deadPrimary()
             .fails("alpha", FailureKind.CONNECTION_LOST)
@@ -137,7 +137,7 @@ class SuccessionTest {
 
   /** The program was started after alpha's death, and knows of nothing before. */
   @Test
-  void adoptsFollowedNodeWhenPrimaryWasNeverSeen() {
+  void adoptsNodeWithStandbysWhenPrimaryWasNeverSeen() {
     TestCluster cluster =
         new TestCluster()
             .refusesPastSilenceLimit("alpha")
@@ -194,7 +194,7 @@ class SuccessionTest {
 
   /** Beta was promoted to try something, and gamma follows it; alpha is restarted hours later. */
   @Test
-  void rejectsIndependentCopyWithFollower() {
+  void independentCopyWithItsOwnStandbyIsNotSuccessor() {
     TestCluster withCopy =
         new TestCluster()
             .writes("alpha", 1000)
@@ -216,7 +216,7 @@ class SuccessionTest {
 
   /** The program may not read history files, which say when beta was promoted. */
   @Test
-  void rejectsIndependentCopyWithUnknownPromotionTime() {
+  void independentCopyWithUnknownPromotionTimeIsNotSuccessor() {
     ClusterObservations afterRefusal =
         new TestCluster()
             .writes("alpha", 1000)
@@ -347,13 +347,13 @@ class SuccessionTest {
   }
 
   @Test
-  void adoptsAManualPromotionBehindAFailedCascade() {
+  void adoptsManuallyPromotedCascadingStandbyWhoseUpstreamFailed() {
     assertThat(successorName(brokenCascade(1000, 1000).observations(), Kind.PRIMARY_SUSPECTED))
         .isEqualTo("gamma");
   }
 
   @Test
-  void rejectsAPromotionBehindACascadeThatLacksKnownWal() {
+  void promotedCascadingStandbyLackingKnownWalIsNotSuccessor() {
     assertThat(successorName(brokenCascade(999, 999).observations(), Kind.PRIMARY_SUSPECTED))
         .isEqualTo("nobody");
     ClusterObservations middleAhead = brokenCascade(1050, 1000).observations();
@@ -363,7 +363,7 @@ class SuccessionTest {
   }
 
   @Test
-  void rejectsAPromotionBehindACascadeWhileAStandbyStreamsFromThePrimary() {
+  void promotedCascadingStandbyIsNotSuccessorWhilePrimaryStillStreams() {
     ClusterObservations observations =
         brokenCascade(1000, 1000).streams("beta", 1000, 1, "alpha").observations();
 

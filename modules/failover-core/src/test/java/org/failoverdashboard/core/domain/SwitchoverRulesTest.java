@@ -30,14 +30,14 @@ class SwitchoverRulesTest {
   }
 
   @Test
-  void choosesBestStandbyWithoutTarget() {
+  void choosesBestStandbyWhenNoTargetIsRequested() {
     TestCluster cluster = TestCluster.healthy().priority("gamma", 5);
 
     assertThat(switchOver(cluster, null).subject()).isEqualTo(cluster.node("gamma").id());
   }
 
   @Test
-  void priorityOutranksSmallLag() {
+  void higherPriorityTargetWinsDespiteSmallLag() {
     TestCluster cluster = TestCluster.healthy().streams("beta", 900).priority("beta", 5);
 
     assertThat(switchOver(cluster, null).subject()).isEqualTo(cluster.node("beta").id());
@@ -161,7 +161,7 @@ class SwitchoverRulesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("asynchronousTargetCases")
-  void asynchronousTargetNeedsNoOtherStandby(String description, TestCluster cluster) {
+  void switchoverInAsynchronousClusterNeedsNoOtherStandby(String description, TestCluster cluster) {
     Decision decision = switchOver(cluster.standbyNames("").writes("alpha", 1000), "beta");
 
     assertThat(decision.reason()).startsWith("beta becomes the primary");
@@ -186,7 +186,7 @@ class SwitchoverRulesTest {
   }
 
   @Test
-  void listsEveryStandbyWhenNoneIsEligible() {
+  void refusalListsEveryStandbyWhenNoneIsEligible() {
     TestCluster cluster = TestCluster.healthy().neverPromote("beta").neverPromote("gamma");
 
     Decision decision = switchOver(cluster, null);

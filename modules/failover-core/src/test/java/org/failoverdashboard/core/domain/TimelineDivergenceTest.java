@@ -68,7 +68,7 @@ final class TimelineDivergenceTest {
   }
 
   @Test
-  void ignoresDivergedEarlierTimeline() {
+  void divergenceOnEarlierTimelineDoesNotBlockFailover() {
     TestCluster cluster =
         new TestCluster()
             .standbyNames("ANY 1 (beta)")
@@ -115,7 +115,7 @@ final class TimelineDivergenceTest {
   }
 
   @Test
-  void rejectsForeignNodesWhenPrimaryWasNeverSeen() {
+  void nodesOfOtherClustersAreIneligibleWhenPrimaryWasNeverSeen() {
     TestCluster cluster =
         new TestCluster()
             .refuses("alpha")

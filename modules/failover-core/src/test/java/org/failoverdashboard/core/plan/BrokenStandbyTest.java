@@ -32,7 +32,7 @@ final class BrokenStandbyTest extends DeadPrimary {
   }
 
   @Test
-  void refusesWhenOnlyTheBrokenStandbyHoldsTheLastCommit() throws InterruptedException {
+  void refusesFailoverWhenOnlyBrokenStandbyHoldsLastCommit() throws InterruptedException {
     fourNodeWorld.server("beta").position = 1001;
 
     assertRefusedForFullDisk(
@@ -41,13 +41,13 @@ final class BrokenStandbyTest extends DeadPrimary {
   }
 
   @Test
-  void refusesWhenThePrimaryMayStillBeRunning() throws InterruptedException {
+  void refusesFailoverWhenPrimaryMayStillBeRunning() throws InterruptedException {
     assertRefusedForFullDisk(
         failover(fourNodeCluster.primaryMayBeAlive(), fourNodeWorld).resume(FailoverProgress.NONE));
   }
 
   @Test
-  void refusesWhenTheNewPrimaryWouldHaveNoSynchronousStandby() throws InterruptedException {
+  void refusesFailoverWhenNewPrimaryWouldHaveNoSynchronousStandby() throws InterruptedException {
     assertRefusedForFullDisk(failover().resume(FailoverProgress.NONE));
   }
 

@@ -23,7 +23,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Scenario 20. Gamma lacks rows that beta may have acknowledged: a person decides. */
   @Test
-  void suspendsWhenNextCandidateHasLessWal() throws InterruptedException {
+  void suspendsFailoverWhenNextCandidateHasLessWal() throws InterruptedException {
     world.server("beta").position = 1010;
     world.afterIntent = () -> world.server("beta").down = true;
 
@@ -35,7 +35,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Scenario 20. It may only be this observer that lost the promoted server. */
   @Test
-  void promotesNoSecondNodeWithoutProofOfDeath() throws InterruptedException {
+  void promotesNoSecondNodeUntilFirstIsProvenDead() throws InterruptedException {
     world.failureProven = false;
     world.afterIntent = () -> world.server("beta").down = true;
 
@@ -55,7 +55,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Scenario 20. Gamma streamed from beta for a moment, and holds all that beta had. */
   @Test
-  void promotesFollowerOfDeadCandidate() throws InterruptedException {
+  void promotesStandbyThatFollowedDeadCandidate() throws InterruptedException {
     world.onCall("prove beta", () -> failBetaAfterGammaFollowed(2));
 
     assertThat(failover().resume(FailoverProgress.NONE))
@@ -65,7 +65,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Scenario 20. That beta was promoted is known by gamma only. */
   @Test
-  void promotesFollowerWhenPromotionResponseWasLost() throws InterruptedException {
+  void promotesCandidatesStandbyWhenPromotionResponseWasLost() throws InterruptedException {
     world.onCall("promote beta", () -> failBetaAfterGammaFollowed(2));
 
     assertThat(failover().resume(FailoverProgress.NONE))
@@ -73,7 +73,7 @@ final class FailedPromotionTest extends DeadPrimary {
   }
 
   @Test
-  void rejectsFollowerOfUnrelatedTimeline() throws InterruptedException {
+  void doesNotPromoteStandbyOnUnrelatedTimeline() throws InterruptedException {
     world.onCall("prove beta", () -> failBetaAfterGammaFollowed(3));
 
     assertThat(failover().resume(FailoverProgress.NONE))
@@ -289,7 +289,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Each try takes four seconds. */
   @Test
-  void triesSlowReplacementAfterTwelveSeconds() throws InterruptedException {
+  void triesSlowReplacementCandidateAfterTwelveSeconds() throws InterruptedException {
     world.server("beta").promotionBlocked = true;
     world.server("gamma").replayBlocker = "its restore_command is running";
 
@@ -339,7 +339,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Scenario 9. Found only when the standbys were cut and read. */
   @Test
-  void abandonsWhenStandbyHasLaterTimeline() throws InterruptedException {
+  void abandonsFailoverWhenStandbyHasLaterTimeline() throws InterruptedException {
     world.server("gamma").timeline = 2;
     world.server("gamma").position = 2_000;
 

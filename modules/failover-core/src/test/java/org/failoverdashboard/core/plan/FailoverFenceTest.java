@@ -122,7 +122,7 @@ final class FailoverFenceTest extends DeadPrimary {
 
   /** A disk that is full, say, lets it be neither cut nor given anything back. */
   @Test
-  void rollbackSkipsBrokenStandbyWhenPrimaryIsBack() throws InterruptedException {
+  void rollbackSkipsBrokenStandbyWhenPrimaryRecovers() throws InterruptedException {
     world.storedUpstreams.put(cluster.node("gamma").id(), "host=alpha");
     world.server("gamma").down = true;
     FailoverProgress progress = world.progress(claim(cluster));
@@ -157,7 +157,7 @@ final class FailoverFenceTest extends DeadPrimary {
 
   /** Cut off with its clients, the old primary would go on answering them. */
   @Test
-  void quorumDoesNotFenceAsynchronousRoles() throws InterruptedException {
+  void quorumIsNotReportedAsFenceWithAsynchronousRoles() throws InterruptedException {
     cluster.withExemptions("ROLE app").maintenance("alpha");
 
     assertThat(failover().resume(FailoverProgress.NONE))
@@ -170,7 +170,7 @@ final class FailoverFenceTest extends DeadPrimary {
 
   /** They wait until a standby has written what they commit. */
   @Test
-  void quorumFencesRemoteWriteCommits() throws InterruptedException {
+  void quorumCountsAsFenceWithRemoteWriteCommits() throws InterruptedException {
     cluster.withExemptions("ROLE batch (remote_write)").maintenance("alpha");
 
     assertThat(failover().resume(FailoverProgress.NONE))
@@ -180,7 +180,7 @@ final class FailoverFenceTest extends DeadPrimary {
   }
 
   @Test
-  void reportsFenceOfReachablePrimary() throws InterruptedException {
+  void reportsReachablePrimaryAsFencedOnceReadOnly() throws InterruptedException {
     cluster.withExemptions("ROLE batch (remote_write)").standbyNames("").maxLossBytes(1);
     world.server("alpha").down = false;
 
@@ -193,7 +193,8 @@ final class FailoverFenceTest extends DeadPrimary {
   /** Read-only is a default, which they may turn off, and no standby has to confirm them. */
   @ParameterizedTest
   @ValueSource(strings = {"", "ANY 1 (alpha, beta, gamma)"})
-  void fenceDoesNotCoverAsynchronousRoles(String standbyNames) throws InterruptedException {
+  void primaryIsNotReportedFencedWithAsynchronousRoles(String standbyNames)
+      throws InterruptedException {
     cluster.withExemptions("ROLE app").standbyNames(standbyNames).maxLossBytes(1);
     world.server("alpha").down = false;
 

@@ -61,7 +61,7 @@ class FailoverHooksTest extends DeadPrimary {
   }
 
   @Test
-  void fencesBeforeThePromotionAndIgnoresAFailureAfterIt() throws InterruptedException {
+  void runsFenceHookBeforePromotionAndIgnoresLaterHookFailure() throws InterruptedException {
     failingHooks.add(Hook.AFTER_PROMOTION);
 
     runFailover(isolatedCluster);
@@ -111,7 +111,7 @@ class FailoverHooksTest extends DeadPrimary {
   }
 
   @Test
-  void theDataLossLimitStillApplies() throws InterruptedException {
+  void dataLossLimitAppliesDespiteFenceHook() throws InterruptedException {
     runFailover(isolatedCluster.maxLossBytes(0));
 
     assertThat(hookWorld.log).contains("record ABANDONED").doesNotContain("FENCE");
@@ -119,7 +119,7 @@ class FailoverHooksTest extends DeadPrimary {
 
   @ParameterizedTest
   @EnumSource(names = {"BEFORE_PROMOTION", "FENCE"})
-  void aPauseDuringACommandPreventsThePromotion(Hook hook) throws InterruptedException {
+  void pausingClusterDuringHookPreventsPromotion(Hook hook) throws InterruptedException {
     hookWorld.onCall(
         hook.name(), () -> hookWorld.veto = new GuardVeto("paused", "paused", "resume"));
 
@@ -141,8 +141,7 @@ class FailoverHooksTest extends DeadPrimary {
 
   @ParameterizedTest
   @CsvSource({"BEFORE_PROMOTION, 1", "FENCE, 2", "AFTER_PROMOTION, 1"})
-  void theNextLeaderRepeatsAnInterruptedCommand(String hook, int fenceCount)
-      throws InterruptedException {
+  void nextLeaderRepeatsInterruptedHook(String hook, int fenceCount) throws InterruptedException {
     hookWorld.onCall(hook, () -> hookWorld.leading = false);
     assertThat(runFailover(isolatedCluster)).isInstanceOf(FailoverResult.Suspended.class);
     hookWorld.leading = true;
@@ -154,7 +153,7 @@ class FailoverHooksTest extends DeadPrimary {
   }
 
   @Test
-  void aReplacementCandidateNeedsItsOwnApproval() throws InterruptedException {
+  void beforePromotionHookRunsAgainForReplacementCandidate() throws InterruptedException {
     hookWorld.server("beta").promotionBlocked = true;
 
     runFailover(isolatedCluster);

@@ -91,7 +91,7 @@ final class FailoverTest extends DeadPrimary {
   }
 
   @Test
-  void skipsNodeInMaintenance() throws InterruptedException {
+  void failoverLeavesNodeInMaintenanceUnchanged() throws InterruptedException {
     cluster.maintenance("gamma").maxLossBytes(1);
 
     assertThat(failover().resume(FailoverProgress.NONE))
@@ -103,7 +103,8 @@ final class FailoverTest extends DeadPrimary {
   /** Patroni was started there a moment ago, and restarts the primary. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void doesNotStartWhenAnotherManagerIsDetected(boolean sameSystemId) throws InterruptedException {
+  void failoverIsAbandonedWhenAnotherFailoverManagerIsDetected(boolean sameSystemId)
+      throws InterruptedException {
     world.server("gamma").manager = "Patroni";
     world.server("gamma").database = sameSystemId ? "db" : "another";
     cluster.maxLossBytes(1);
@@ -121,7 +122,7 @@ final class FailoverTest extends DeadPrimary {
 
   /** One that somebody works on may be silent: waiting for its answer would be for nothing. */
   @Test
-  void readsUpstreamsOnceExceptInMaintenance() throws InterruptedException {
+  void queriesUpstreamOnceForEachStandbyNotInMaintenance() throws InterruptedException {
     cluster.maintenance("gamma").maxLossBytes(1);
 
     FailoverResult end =
@@ -279,7 +280,7 @@ final class FailoverTest extends DeadPrimary {
   }
 
   @Test
-  void repeatsWriteCheckOnceStandbysStream() throws InterruptedException {
+  void repeatsWriteCheckOnceStandbysAreStreaming() throws InterruptedException {
     world.standbysAcknowledge = false;
     world.onCall("record PUBLISH beta", () -> world.standbysAcknowledge = true);
 

@@ -41,7 +41,7 @@ class FormerPrimaryFencerTest {
   }
 
   @Test
-  void startsInitialAttemptOnlyOnce() throws InterruptedException {
+  void startsInitialFencingAttemptOnlyOnce() throws InterruptedException {
     fencer.tryToFence();
     fencer.tryToFence();
 
@@ -50,7 +50,7 @@ class FormerPrimaryFencerTest {
 
   /** At 250, at 500 and at 750 ms, which is the end: it has just been tried. */
   @Test
-  void retriesUntilDeadline() {
+  void retriesFencingUntilDeadline() {
     createFencer(world).retryFor(Duration.ofMillis(750));
 
     assertThat(world.log).filteredOn("fence alpha"::equals).hasSize(3);

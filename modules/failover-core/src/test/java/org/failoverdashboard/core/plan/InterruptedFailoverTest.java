@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Intents grow old, proof is lost, leaders die. */
 final class InterruptedFailoverTest extends DeadPrimary {
   @Test
-  void renewsIntentsOlderThanOneSecond() throws InterruptedException {
+  void renewsStepIntentsOlderThanOneSecond() throws InterruptedException {
     world.afterIntent = () -> time.sleep(STEP_TIMEOUTS.intent());
 
     assertThat(failover().resume(FailoverProgress.NONE))
@@ -31,7 +31,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void doesNothingAfterLosingLeadership() throws InterruptedException {
+  void promotesNoNodeAfterLosingLeadership() throws InterruptedException {
     world.leading = false;
 
     assertThat(failover().resume(FailoverProgress.NONE))
@@ -42,7 +42,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void doesNotActOnSlowlyRecordedIntent() throws InterruptedException {
+  void skipsStepWhoseIntentWasRecordedTooSlowly() throws InterruptedException {
     time.step = STEP_TIMEOUTS.intent();
 
     FailoverResult end = failover().resume(FailoverProgress.NONE);
@@ -90,13 +90,13 @@ final class InterruptedFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void continuesWithoutProofWhenQuorumIsDetached() throws InterruptedException {
+  void failoverContinuesWithoutFailureProofWhenQuorumIsDetached() throws InterruptedException {
     assertThat(failover().resumeWithoutProof(FailoverProgress.NONE))
         .isInstanceOf(FailoverResult.Completed.class);
   }
 
   @Test
-  void rollsBackWithoutProofOrQuorum() throws InterruptedException {
+  void rollsBackWithoutFailureProofOrDetachedQuorum() throws InterruptedException {
     cluster.standbyNames("").maxLossBytes(1);
 
     assertThat(failover().resumeWithoutProof(FailoverProgress.NONE))
@@ -109,7 +109,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   /** The cut stops those who wait for the quorum, and nobody else. */
   @Test
-  void rollsBackWithoutProofWhenRoleIsAsynchronous() throws InterruptedException {
+  void rollsBackWithoutFailureProofWhenRoleIsAsynchronous() throws InterruptedException {
     cluster.withExemptions("ROLE app");
 
     assertThat(failover().resumeWithoutProof(FailoverProgress.NONE))
@@ -146,7 +146,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   /** Scenario 18. Nobody has taken over: the intent is recorded again, then acted on. */
   @Test
-  void suspendedLeaderRenewsIntent() throws InterruptedException {
+  void suspendedLeaderRenewsIntentBeforePromoting() throws InterruptedException {
     world.afterIntent = () -> time.nanos += Duration.ofSeconds(30).toNanos();
 
     assertThat(failover().resume(FailoverProgress.NONE))
@@ -159,7 +159,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   /** Scenario 10: two leaders die, one after the other, wherever they are. */
   @Test
-  void completesAfterTwoLeaderCrashesAtAnyStep() throws InterruptedException {
+  void failoverCompletesAfterTwoLeaderCrashesAtAnyStep() throws InterruptedException {
     int callCount = countFailoverCalls();
     for (int first = 1; first <= callCount; first++) {
       for (int second = 1; second <= 6; second++) {

@@ -20,7 +20,7 @@ final class OvertakenFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void yieldingReattachesWithoutWaitingForStandbys() throws InterruptedException {
+  void overtakenFailoverReattachesStandbysWithoutWaitingForThem() throws InterruptedException {
     world.server("gamma").down = true;
 
     assertThat(failover().yieldToExternalPromotion(progress, "by-hand", "somebody was promoted"))
@@ -52,7 +52,7 @@ final class OvertakenFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void doesNotHandOverWhileCandidateMayBePromoted() throws InterruptedException {
+  void failoverKeepsRunningWhileCandidateMayBePromoted() throws InterruptedException {
     world.server("beta").unresponsive = true;
 
     assertThat(
@@ -77,7 +77,7 @@ final class OvertakenFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void changesNothingWithoutControlDatabase() throws InterruptedException {
+  void changesNoServerWithoutControlDatabase() throws InterruptedException {
     world.databaseDown = true;
 
     assertThat(

@@ -58,7 +58,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
   }
 
   @Test
-  void reportsFailedRelease() throws InterruptedException {
+  void reportsFailureToReleaseQuiescedPrimary() throws InterruptedException {
     world.targetStuck = true;
     world.onCall("release alpha", () -> world.server("alpha").unresponsive = true);
 
@@ -68,7 +68,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
   }
 
   @Test
-  void nextLeaderReportsRelease() throws InterruptedException {
+  void nextLeaderReportsReleaseOfQuiescedPrimary() throws InterruptedException {
     world.readOnly = true;
 
     assertThat(switchover().resume(FailoverProgress.NONE, null))

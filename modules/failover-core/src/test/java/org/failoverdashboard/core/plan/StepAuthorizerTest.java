@@ -30,7 +30,7 @@ class StepAuthorizerTest {
           MAX_INTENT_AGE);
 
   @Test
-  void failsAfterThreeSlowWrites() {
+  void authorizationFailsAfterThreeSlowIntentWrites() {
     assertThatExceptionOfType(FailoverLogException.class)
         .isThrownBy(
             () -> stepAuthorizer.recordIntent(detachStep, () -> simulateSlowRecord(MAX_INTENT_AGE)))
@@ -42,7 +42,7 @@ class StepAuthorizerTest {
   }
 
   @Test
-  void acceptsWriteJustUnderTimeLimit() throws FailoverLogException {
+  void acceptsIntentWrittenJustUnderTimeLimit() throws FailoverLogException {
     stepAuthorizer.recordIntent(detachStep, () -> simulateSlowRecord(MAX_INTENT_AGE.minusNanos(1)));
 
     assertThat(world.reportedSteps).containsExactly("CUT [beta]");

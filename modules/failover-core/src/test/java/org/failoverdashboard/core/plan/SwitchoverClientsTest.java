@@ -16,7 +16,7 @@ final class SwitchoverClientsTest extends LivingPrimary implements SlotHandover,
   private long consumerPosition;
 
   @Test
-  void consumersStopBeforeThePromotionPoint() throws InterruptedException {
+  void logicalSlotConsumersStopBeforePromotion() throws InterruptedException {
     world.writesBackgroundWal = true;
 
     assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
@@ -27,7 +27,7 @@ final class SwitchoverClientsTest extends LivingPrimary implements SlotHandover,
   }
 
   @Test
-  void lostSlotRollsBackAndResumesClientsBeforeTheFailureHook() throws InterruptedException {
+  void lostSlotCausesRollbackThatResumesClientsBeforeFailureHook() throws InterruptedException {
     slotLost = true;
     world.hooks = this;
 
@@ -48,7 +48,7 @@ final class SwitchoverClientsTest extends LivingPrimary implements SlotHandover,
   }
 
   @Test
-  void completesIfThePrimaryCannotBeStopped() throws InterruptedException {
+  void switchoverCompletesEvenIfPrimaryCannotBeStopped() throws InterruptedException {
     shutdown =
         () -> {
           throw new NodeOperationException(false, "no route to host");

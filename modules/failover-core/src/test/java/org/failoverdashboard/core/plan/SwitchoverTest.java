@@ -25,7 +25,7 @@ class SwitchoverTest {
   }
 
   @Test
-  void runsStepsInOrder() throws InterruptedException {
+  void runsSwitchoverStepsInOrder() throws InterruptedException {
     assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
@@ -61,7 +61,7 @@ class SwitchoverTest {
   }
 
   @Test
-  void abandonsWhenQuiesceFails() throws InterruptedException {
+  void abandonsSwitchoverWhenQuiesceFails() throws InterruptedException {
     world.writersRemain = true;
 
     FailoverResult end = switchover(world).begin();
@@ -74,7 +74,7 @@ class SwitchoverTest {
 
   /** A session that insists came between the two times that all were ended. */
   @Test
-  void abandonsWhenWritersReturn() throws InterruptedException {
+  void abandonsSwitchoverWhenClientsKeepWritingAfterQuiesce() throws InterruptedException {
     world.onCall(
         "quiesce alpha", () -> world.onCall("quiesce alpha", () -> world.writersRemain = true));
 
@@ -102,7 +102,7 @@ class SwitchoverTest {
   }
 
   @Test
-  void reportsWriterFoundDuringDetach() throws InterruptedException {
+  void abandonsSwitchoverWhenClientWritesDuringDetach() throws InterruptedException {
     world.clientKeepsWriting = true;
 
     assertThat(switchover(world).begin())
@@ -124,7 +124,7 @@ class SwitchoverTest {
 
   /** It was not cut yet, and need not be there to get its upstream back. */
   @Test
-  void abandonsWhenTargetDiesBeforeDetach() throws InterruptedException {
+  void abandonsSwitchoverWhenTargetDiesBeforeDetach() throws InterruptedException {
     world.onCall("catch up beta", () -> world.server("beta").down = true);
 
     FailoverResult end = switchover(world).begin();
@@ -150,7 +150,7 @@ class SwitchoverTest {
 
   /** A primary that nobody writes to still writes WAL of its own. */
   @Test
-  void readsFinalPositionAfterDetachingOthers() throws InterruptedException {
+  void readsFinalWalPositionAfterDetachingOtherStandbys() throws InterruptedException {
     assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
@@ -159,7 +159,7 @@ class SwitchoverTest {
 
   /** Its replay waits for a report, say, and its receiver goes on until that has ended. */
   @Test
-  void keepsReceivingStandbyFromOvertakingTarget() throws InterruptedException {
+  void endsWalSendersSoNoStandbyOvertakesTarget() throws InterruptedException {
     world.server("gamma").receivesFrom = cluster.node("alpha").replicationAddress();
     world.writesBackgroundWal = true;
 
@@ -184,7 +184,7 @@ class SwitchoverTest {
   }
 
   @Test
-  void suspendsForFailoverWhenPrimaryDies() throws InterruptedException {
+  void switchoverIsSuspendedForFailoverWhenPrimaryDies() throws InterruptedException {
     world.onCall("catch up beta", () -> world.server("alpha").down = true);
     world.targetStuck = true;
 
@@ -198,7 +198,7 @@ class SwitchoverTest {
   }
 
   @Test
-  void changesNothingWithoutLeadership() throws InterruptedException {
+  void changesNoServerWithoutLeadership() throws InterruptedException {
     world.leading = false;
 
     assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Suspended.class);
@@ -252,7 +252,7 @@ class SwitchoverTest {
 
   /** Its promotion may be recorded: it is pointed to the primary before that takes writes. */
   @Test
-  void releasesPrimaryWithoutControlDatabase() throws InterruptedException {
+  void releasesQuiescedPrimaryWhenControlDatabaseIsDown() throws InterruptedException {
     world.onCall("record [PROMOTE, REPOINT, PROVE]", () -> world.databaseDown = true);
 
     assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Suspended.class);

@@ -33,7 +33,7 @@ class HbaRulesTest {
 
   /** Those on the primary's own host would not come from there. */
   @Test
-  void candidateRejectingAllRemoteClientsIsClusterWide() {
+  void candidateRejectingAllRemoteClientsIsClusterWideFinding() {
     servers
         .addFact("alpha", Kind.CLIENT, "10.0.1.1", "", "")
         .addFact("alpha", Kind.CLIENT, "127.0.0.1", "", "")
@@ -54,7 +54,7 @@ class HbaRulesTest {
 
   @ParameterizedTest
   @CsvSource({"5, ''", "7, ' and 2 more'"})
-  void listsAtMostFiveClients(int clients, String suffix) {
+  void findingListsAtMostFiveRejectedClients(int clients, String suffix) {
     servers.addFact("beta", Kind.CLIENT_RULE, "all", "", "");
     for (int client = 1; client <= clients; client++) {
       servers.addFact("alpha", Kind.CLIENT, "10.0.1." + client, "", "");

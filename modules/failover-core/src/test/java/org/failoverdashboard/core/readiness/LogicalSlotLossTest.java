@@ -35,7 +35,7 @@ class LogicalSlotLossTest {
   }
 
   @Test
-  void refusesAndOffersTheOverride() {
+  void refusesSwitchoverThatLosesSlotAndOffersOverride() {
     for (Decision decision :
         List.of(
             switchover(), SwitchoverRules.drill(servers.snapshot(), null, servers.readiness()))) {
@@ -58,7 +58,7 @@ class LogicalSlotLossTest {
   }
 
   @Test
-  void prefersAStandbyThatHasTheSlot() {
+  void switchoverPrefersStandbyThatHasLogicalSlot() {
     servers.logicalSlots("gamma", WITH_SLOT);
 
     assertThat(switchover(SLOT_LOSS_RULE).subject()).isEqualTo(servers.cluster.node("gamma").id());
@@ -70,7 +70,7 @@ class LogicalSlotLossTest {
   }
 
   @Test
-  void onlyWarnsIfThePolicyDoesNotPreserveSlots() {
+  void slotLossOnlyWarnsIfPolicyDoesNotPreserveSlots() {
     servers
         .ignoringLogicalSlots()
         .addFact("alpha", ServerInspection.Kind.LOGICAL_SLOT, "cdc", "shop", "");

@@ -20,7 +20,7 @@ class OwnershipResolverTest {
       new OwnershipMarker(OWN_INSTALLATION, cluster.id().value(), 0, cluster.term(), "two");
 
   @Test
-  void markerRoundTrips() {
+  void formattedOwnershipMarkerParsesToSameValue() {
     assertThat(OwnershipMarker.parse(ownMarker.text())).contains(ownMarker);
     assertThat(OwnershipMarker.parse("held by failover-dashboard 2, in words of a later release"))
         .isEmpty();
@@ -34,7 +34,7 @@ class OwnershipResolverTest {
 
   /** As a trial does beside the installation that acts. */
   @Test
-  void monitoringAloneWritesNoMarker() {
+  void writesNoOwnershipMarkerWhileOnlyMonitoring() {
     Cluster monitoredCluster = TestCluster.healthy().automaticFailover(false).cluster();
 
     assertThat(servers.ownership().markerToWrite(monitoredCluster, "two")).isEmpty();
@@ -80,7 +80,7 @@ class OwnershipResolverTest {
 
   /** Nor on one of a switchover, by which the server has no writers for a moment. */
   @Test
-  void skipsAlterSystemTestOnForeignOrBusyServers() {
+  void skipsAlterSystemCheckOnBusyOrOtherInstallationsServers() {
     assertThat(servers.ownership().idleServers()).as("watched by us").isEmpty();
     servers.withMarker("alpha", OWN_INSTALLATION, 0, 1);
     assertThat(servers.ownership().idleServers()).hasSize(3);
@@ -107,7 +107,7 @@ class OwnershipResolverTest {
 
   /** An old primary that returns still says who held it before. */
   @Test
-  void laterTakeoverWins() {
+  void installationWithLaterTakeoverOwnsCluster() {
     servers
         .withMarker("alpha", OWN_INSTALLATION, 1, 1)
         .withMarker("beta", OTHER_INSTALLATION, 0, 7);
@@ -221,7 +221,7 @@ class OwnershipResolverTest {
   }
 
   @Test
-  void keepsCachedClaimsPerServer() {
+  void keepsLastKnownOwnershipMarkerPerServer() {
     Optional<OwnershipResolver> before =
         Optional.of(servers.withMarker("beta", OTHER_INSTALLATION, 0, 1).ownership());
 
@@ -240,7 +240,7 @@ class OwnershipResolverTest {
    * By this text it is seen whether somebody wrote there since: also what cannot be read counts.
    */
   @Test
-  void listsMarkersOfNodeSorted() {
+  void listsNodesOwnershipMarkersInSortedOrder() {
     servers
         .addFact("alpha", Kind.HOLD, "second", "", "")
         .addFact("alpha", Kind.HOLD, "first", "", "")

@@ -667,7 +667,7 @@ class ReadinessTableTest {
   }
 
   @Test
-  void ignoresSlotSyncWorkerWithSuperuserOrFixedVersion() {
+  void slotSyncWorkerIsNoFindingWithSuperuserOrPatchedPostgres() {
     Answers superuserServers = healthy().set("beta", "sync_replication_slots", "on");
     assertThat(superuserServers.findings()).isEmpty();
 
@@ -746,7 +746,7 @@ class ReadinessTableTest {
 
   /** What it has confirmed nobody can read: the other one alone proves nothing. */
   @Test
-  void undetachableStandbyPreventsLosslessProof() {
+  void undetachableStandbyPreventsProvingZeroDataLoss() {
     Answers servers = healthy().set("beta", "allow_alter_system", "off");
     Readiness readiness = servers.readiness();
 
@@ -779,7 +779,7 @@ class ReadinessTableTest {
   }
 
   @Test
-  void staysReadyWhenOneOfTwoStandbysIsBlocked() {
+  void clusterStaysReadyWhenOneOfTwoStandbysIsBlocked() {
     Readiness readiness =
         healthy()
             .set("alpha", "max_connections", "200")
@@ -843,7 +843,7 @@ class ReadinessTableTest {
 
   /** Resuming it would shut it down. */
   @Test
-  void replayPausedByLowLimitIsReportedAsLowLimit() {
+  void replayPausedByTooLowParameterIsAttributedToParameter() {
     assertThat(
             healthy()
                 .set("alpha", "max_connections", "200")
@@ -855,7 +855,7 @@ class ReadinessTableTest {
   }
 
   @Test
-  void mergesHitsOfOneCheckPerNode() {
+  void mergesFindingsOfSameCheckPerNode() {
     Finding finding =
         healthy()
             .addFact("alpha", Kind.SUBSCRIPTION, "feed", "shop", "ALTER SUBSCRIPTION feed DISABLE")

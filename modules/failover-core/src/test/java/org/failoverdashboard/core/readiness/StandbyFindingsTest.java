@@ -54,7 +54,7 @@ class StandbyFindingsTest {
   }
 
   @Test
-  void backupSlotMustMatchByName() {
+  void standbySlotMustHaveSameNameAsBackupSlot() {
     servers
         .addFact("alpha", Kind.SLOT, "barman", "", "used")
         .addFact("beta", Kind.SLOT, "another", "", "")
@@ -64,7 +64,7 @@ class StandbyFindingsTest {
   }
 
   @Test
-  void logicalSlotMustMatchByNameAndBeReady() {
+  void standbysLogicalSlotMustHaveSameNameAndBeReady() {
     servers
         .addFact("alpha", Kind.LOGICAL_SLOT, "cdc", "shop", "")
         .addFact("beta", Kind.LOGICAL_SLOT, "cdc", "shop", "")
@@ -86,7 +86,7 @@ class StandbyFindingsTest {
   }
 
   @Test
-  void fatalCommandOnOnlyCandidateIsClusterWide() {
+  void commandThatWouldStopOnlyCandidateIsClusterWideFinding() {
     cluster.neverPromote("gamma");
     servers.addFact("beta", Kind.FATAL_COMMAND, "restore_command", "", "");
 

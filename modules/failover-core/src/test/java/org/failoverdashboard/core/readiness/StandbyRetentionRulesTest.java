@@ -36,14 +36,14 @@ class StandbyRetentionRulesTest {
     "100, max_slot_wal_keep_size, 111",
     "0, wal_keep_size, 47"
   })
-  void usesTheLimitThatIsReachedFirst(String setting, String name, long megabytes) {
+  void usesWalRetentionLimitThatIsReachedFirst(String setting, String name, long megabytes) {
     withSlot().set("alpha", "max_slot_wal_keep_size", setting);
 
     assertThat(evaluateRetention().limit()).isEqualTo(new SizeLimit(name, megabytes * MB));
   }
 
   @Test
-  void policyDoesNotLimitAnActiveSlot() {
+  void policyRetentionLimitDoesNotApplyToActiveSlot() {
     withSlot().addFact("alpha", Kind.SLOT, "beta", "", "used");
 
     assertThat(evaluateRetention().streaming()).isTrue();
@@ -51,7 +51,7 @@ class StandbyRetentionRulesTest {
   }
 
   @Test
-  void idleTimeoutCountsFromTheLastUse() {
+  void slotIdleTimeoutCountsFromLastUse() {
     withSlot().set("alpha", "idle_replication_slot_timeout", "600");
 
     assertThat(evaluateRetention().expiresAt()).isEqualTo(Instant.EPOCH.plusSeconds(500));

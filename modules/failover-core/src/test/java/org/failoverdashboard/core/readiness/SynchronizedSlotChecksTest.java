@@ -28,7 +28,7 @@ class SynchronizedSlotChecksTest {
   }
 
   @Test
-  void namesEachBlockingSlotAndKeepsTheOthers() {
+  void findingNamesBlockingSlotsAndSuggestsKeepingTheOthers() {
     withConsumer(servers, "Beta, \"idle\",gone, lost")
         .addFact("alpha", Kind.SLOT, "beta", "", "used")
         .addFact("alpha", Kind.SLOT, "idle", "", "")
@@ -45,14 +45,14 @@ class SynchronizedSlotChecksTest {
   }
 
   @Test
-  void ignoresTheListWithoutAFailoverSlot() {
+  void ignoresSynchronizedStandbySlotsWithoutFailoverSlot() {
     assertThat(
             servers.set("alpha", "synchronized_standby_slots", "gone").findings(BLOCKED_CHECK_ID))
         .isEmpty();
   }
 
   @Test
-  void ownSlotBlocksOnlyIfItCannotBeAdvanced() {
+  void primarysOwnSlotBlocksSubscribersOnlyIfNotAdvanceable() {
     withConsumer(servers, "alpha")
         .set("alpha", "primary_slot_name", "alpha")
         .addFact("alpha", Kind.SLOT, "alpha", "", "")

@@ -31,7 +31,7 @@ class SynchronousCommitFindingsTest {
 
   /** As pg_basebackup copies it: once beta leads, gamma alone could confirm anything. */
   @Test
-  void warnsWhenSettingOmitsFormerPrimary() {
+  void warnsWhenSynchronousStandbyNamesOmitsFormerPrimary() {
     String names = "ANY 1 (beta, gamma)";
     TestCluster cluster =
         new TestCluster()
@@ -119,7 +119,7 @@ class SynchronousCommitFindingsTest {
 
   /** A failover leaves it alone, streaming from the old primary. */
   @Test
-  void standbyInMaintenanceDoesNotCountAfterFailover() {
+  void standbyInMaintenanceIsNotCountedAsSynchronousAfterFailover() {
     TestCluster cluster = TestCluster.healthy().maxLossBytes(16 << 20).maintenance("gamma");
 
     assertThat(new Answers(cluster).findings())
@@ -132,7 +132,7 @@ class SynchronousCommitFindingsTest {
 
   /** It starts to receive from another primary only when its replay has come to the end. */
   @Test
-  void delayedOrPausedStandbyDoesNotCountAfterFailover() {
+  void delayedOrPausedStandbyIsNotSynchronousAfterFailover() {
     Answers delayedServers =
         new Answers(TestCluster.healthy()).set("gamma", "recovery_min_apply_delay", "60000");
     Answers pausedServers =
@@ -145,7 +145,7 @@ class SynchronousCommitFindingsTest {
   }
 
   @Test
-  void standbyThatCannotBeRepointedDoesNotCountAfterFailover() {
+  void unrepointableStandbyIsNotCountedAsSynchronousAfterFailover() {
     TestCluster cluster = TestCluster.healthy().maxLossBytes(16 << 20);
 
     assertThat(new Answers(cluster).set("beta", "allow_alter_system", "off").findings())
@@ -206,7 +206,7 @@ class SynchronousCommitFindingsTest {
   }
 
   @Test
-  void unlistedStandbyDoesNotCountAfterFailover() {
+  void unlistedStandbyIsNotCountedAsSynchronousAfterFailover() {
     Answers servers =
         new Answers(TestCluster.healthy())
             .set("beta", STANDBY_NAMES_SETTING, "ANY 1 (alpha, beta)");
@@ -241,7 +241,7 @@ class SynchronousCommitFindingsTest {
     "ROLE app (remote_write), ALTER ROLE app RESET synchronous_commit;",
     "SUBSCRIPTION feed,       ALTER SUBSCRIPTION feed SET (synchronous_commit = on);"
   })
-  void suggestsStatementForEachAsynchronousOwner(String owner, String statement) {
+  void suggestsStatementForEachAsynchronousRoleOrDatabase(String owner, String statement) {
     Answers servers =
         new Answers(TestCluster.healthy().withExemptions(owner).writes("alpha", 1000));
 

@@ -50,7 +50,7 @@ class VerdictRulesTest {
   }
 
   @Test
-  void currentRefusalOverridesCleanCachedChecks() {
+  void currentFailoverRefusalOverridesCachedPassingChecks() {
     assertThat(verdict(TestCluster.healthy().refuses("beta").refuses("gamma")).state())
         .isEqualTo(FailoverState.NOT_READY);
   }
@@ -74,7 +74,7 @@ class VerdictRulesTest {
   }
 
   @Test
-  void lostPrimaryIsNeverReady() {
+  void clusterWithLostPrimaryIsNeverReady() {
     assertThat(verdict(TestCluster.deadPrimary()).state()).isEqualTo(FailoverState.IN_PROGRESS);
     assertThat(verdict(TestCluster.deadPrimary().paused()).state())
         .isEqualTo(FailoverState.ACTION_REQUIRED);
@@ -87,7 +87,7 @@ class VerdictRulesTest {
   }
 
   @Test
-  void coolDownCountsDownWithoutNeedingOperator() {
+  void coolDownShowsCountdownWithoutRequiringOperator() {
     FailoverVerdict waitingVerdict = verdict(coolingDown(TestCluster.deadPrimary()));
     assertThat(waitingVerdict.state()).isEqualTo(FailoverState.WAITING);
     assertThat(waitingVerdict.actsInMs()).isPositive();
@@ -95,7 +95,7 @@ class VerdictRulesTest {
   }
 
   @Test
-  void noCountdownIfRefusalFollowsDelay() {
+  void showsNoCountdownIfFailoverWouldBeRefusedAfterwards() {
     assertThat(
             verdict(
                     coolingDown(

@@ -27,7 +27,7 @@ class WalRetentionRulesTest {
         "   0,    , 1000B, alter system reset wal_keep_size",
         "   0,    ,  1GB,"
       })
-  void appliesThePolicyUnlessAUserHasSetAValue(
+  void appliesRetentionPolicyUnlessUserSetTheValue(
       long policyBytes,
       @Nullable String configFileValue,
       @Nullable String alterSystemValue,
@@ -46,7 +46,7 @@ class WalRetentionRulesTest {
   }
 
   @Test
-  void switchoverPlanGivesTheSizeOfAnUnavoidableCopy() {
+  void switchoverPlanStatesSizeOfRequiredBaseBackup() {
     Answers servers =
         new Answers(TestCluster.healthy())
             .withoutRejoinCommand()

@@ -35,7 +35,7 @@ class LogicalSlotRulesTest {
   }
 
   @Test
-  void copyIsReadyOnceTheConsumerReachesIt() {
+  void slotCopyIsReadyOnceConsumerReachesItsPosition() {
     assertThat(rulesWith().tasks(0)).containsExactly(new Create(CDC_SLOT));
     assertThat(rulesWith().losses()).containsExactly("cdc (it has not been copied yet)");
     assertThat(rulesWith(slot(COPY_NAME, 0, Flag.ACTIVE)).activatable()).isEmpty();
@@ -48,7 +48,7 @@ class LogicalSlotRulesTest {
   }
 
   @Test
-  void dropsOnlyItsOwnSlots() {
+  void dropsOnlySlotCopiesItCreated() {
     originals = List.of();
 
     assertThat(
@@ -58,7 +58,7 @@ class LogicalSlotRulesTest {
   }
 
   @Test
-  void dropsInvalidatedAndOversizedCopies() {
+  void dropsInvalidatedAndOversizedSlotCopies() {
     assertThat(rulesWith(slot(COPY_NAME, 40, Flag.INVALIDATED)).tasks(0))
         .containsExactly(new Drop(COPY_NAME, "it was invalidated"));
     assertThat(rulesWith(slot(COPY_NAME, 50)).tasks(99)).singleElement().isInstanceOf(Drop.class);
@@ -78,7 +78,7 @@ class LogicalSlotRulesTest {
   }
 
   @Test
-  void verifiesASlotOfTheSameName() {
+  void existingSlotWithSameNameMustBeUsable() {
     assertThat(rulesWith(slot("cdc", 40)).preserved()).containsExactly(CDC_SLOT);
     assertThat(rulesWith(slot("cdc", 51, Flag.SYNCED, Flag.ACTIVE)).preserved())
         .containsExactly(CDC_SLOT);
@@ -94,7 +94,7 @@ class LogicalSlotRulesTest {
   }
 
   @Test
-  void enablesFeedbackBeforeSynchronizationAndOnlyWhenNeeded() {
+  void enablesHotStandbyFeedbackBeforeSlotSyncOnlyWhenNeeded() {
     originals = List.of(slot("cdc", 50, Flag.FAILOVER, Flag.TWO_PHASE));
     assertThat(rulesWith().tasks(0)).containsExactly(new Enable("sync_replication_slots"));
     conditions.remove(Condition.SENDS_FEEDBACK);
@@ -110,7 +110,7 @@ class LogicalSlotRulesTest {
     "MAY_MANAGE_SLOTS, REPLICATION",
     "SENDS_FEEDBACK, hot_standby_feedback"
   })
-  void namesTheMissingPrerequisite(Condition missingCondition, String cause) {
+  void reportsMissingPrerequisiteForPreservingSlots(Condition missingCondition, String cause) {
     conditions.removeAll(Set.of(missingCondition, Condition.MAY_ENABLE_FEEDBACK));
 
     assertThat(rulesWith().losses()).singleElement().asString().contains(cause);
@@ -119,14 +119,14 @@ class LogicalSlotRulesTest {
 
   @ParameterizedTest
   @CsvSource({"TWO_PHASE, two-phase", "PROTECTED_CONSUMER, superuser"})
-  void reportsSlotsThatCannotMove(Flag flag, String cause) {
+  void reportsSlotsThatCannotMoveToStandby(Flag flag, String cause) {
     originals = List.of(slot("cdc", 50, flag));
 
     assertThat(rulesWith(slot(COPY_NAME, 50)).losses()).singleElement().asString().contains(cause);
   }
 
   @Test
-  void reservesASlotForTheActivation() {
+  void requiresFreeSlotForActivatingSlotCopy() {
     freeSlots = 1;
 
     assertThat(rulesWith().losses()).containsExactly("cdc (max_replication_slots is too low by 1)");

@@ -30,7 +30,7 @@ class ClusterFailoverAdvisorTest {
   }
 
   @Test
-  void freesTheQueueSlotOnceWritable() {
+  void freesFailoverQueueSlotOnceNewPrimaryIsWritable() {
     snapshotFactory.queueDelay(cluster.cluster());
     for (int number = 1; number < FailoverQueue.MAX_CONCURRENT; number++) {
       snapshotFactory.queueDelay(FailoverQueueTest.cluster(number, "a%d".formatted(number)));

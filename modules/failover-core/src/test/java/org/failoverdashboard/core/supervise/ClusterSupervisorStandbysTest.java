@@ -71,7 +71,7 @@ class ClusterSupervisorStandbysTest {
 
   /** Their answers may prove it dead at once. */
   @Test
-  void pollsFastWhenThePrimaryRefusesConnections() throws InterruptedException {
+  void pollsAtShortIntervalWhenPrimaryRefusesConnections() throws InterruptedException {
     fixture.testCluster.refuses("alpha");
     fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
     SnapshotFactory snapshotFactory = fixture.snapshotFactory();
@@ -85,7 +85,7 @@ class ClusterSupervisorStandbysTest {
   }
 
   @Test
-  void cancelsUpstreamQueriesWhenTheClaimFails() throws InterruptedException {
+  void cancelsUpstreamQueriesWhenFailoverClaimFails() throws InterruptedException {
     fixture.testCluster = TestCluster.deadPrimary();
     fixture.repository.failingCalls.add("claim");
 

@@ -121,7 +121,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void pollsFasterOnceTheSilenceLimitExpires() throws InterruptedException {
+  void shortensPollingIntervalOnceSilenceLimitExpires() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
     long failedNanos =
         fixture.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
@@ -138,7 +138,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void actsAtOnceOnWitnessEvidence() throws InterruptedException {
+  void failsOverImmediatelyWhenWitnessesConfirmFailure() throws InterruptedException {
     TestCluster deadCluster = fixture.testCluster;
     fixture.testCluster = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
     ClusterSupervisor supervisor = fixture.supervisor();
@@ -210,7 +210,7 @@ class ClusterSupervisorTest {
 
   /** Another observer promotes beta, and needs to hear whether it is dead. */
   @Test
-  void votesOnTheNodeBeingPromoted() throws InterruptedException {
+  void votesOnHealthOfNodeBeingPromoted() throws InterruptedException {
     fixture.testCluster =
         TestCluster.deadPrimary()
             .observersRequired(2)
@@ -249,7 +249,7 @@ class ClusterSupervisorTest {
 
   /** Scenario 18: it leads again when it wakes, under another token than its decision's. */
   @Test
-  void dropsTheOldPlanAfterRegainingTheLease() throws InterruptedException {
+  void discardsOldFailoverPlanAfterRegainingLease() throws InterruptedException {
     fixture.repository.afterRecord =
         () -> {
           fixture.repository.leaderToken = 2;
@@ -264,7 +264,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void abandonsAResumedFailoverWhenPaused() throws InterruptedException {
+  void abandonsResumedFailoverWhenClusterIsPaused() throws InterruptedException {
     fixture.testCluster.paused();
     fixture.repository.progress = progressAfterDetach();
 
@@ -275,7 +275,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void finishesAnIntendedPromotionWhenPaused() throws InterruptedException {
+  void finishesRecordedPromotionEvenIfClusterIsPaused() throws InterruptedException {
     fixture.testCluster.detached("beta", 1000).paused();
     fixture.repository.progress =
         new FailoverProgress(
@@ -302,7 +302,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void resumedFailoverRequiresTheSameVotes() throws InterruptedException {
+  void resumedFailoverRequiresSameVotesAsNewFailover() throws InterruptedException {
     fixture.testCluster.observersRequired(2);
 
     ClusterSupervisor supervisor = fixture.supervisor();
@@ -397,7 +397,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void storesAnIncidentUntilItEnds() throws InterruptedException {
+  void incidentIsStoredAsOpenUntilItEnds() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
     ClusterSupervisor supervisor = fixture.supervisor();
 
@@ -434,7 +434,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void doesNotFenceInAPausedCluster() throws InterruptedException {
+  void fencesNoNodeInPausedCluster() throws InterruptedException {
     fixture.testCluster =
         TestCluster.healthy().writes("beta", 1100, 2).withPrimary("beta").paused();
     fixture.servers.downNodes.clear();

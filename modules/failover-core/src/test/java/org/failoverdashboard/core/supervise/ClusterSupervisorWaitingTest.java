@@ -29,7 +29,7 @@ class ClusterSupervisorWaitingTest {
   }
 
   @Test
-  void pollingIsFastAgainWhenALongSilenceLimitExpires() throws InterruptedException {
+  void pollingIntervalResetsWhenLongSilenceLimitExpires() throws InterruptedException {
     fixture.testCluster.fails("alpha", FailureKind.TIMED_OUT);
     long failedNanos =
         fixture.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
@@ -42,7 +42,7 @@ class ClusterSupervisorWaitingTest {
   }
 
   @Test
-  void pollingIsFastAgainWhenTheFailureChanges() throws InterruptedException {
+  void pollingIntervalResetsWhenFailureKindChanges() throws InterruptedException {
     fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
     fixture.testCluster.fails("alpha", FailureKind.UNTRUSTED);
     runFor(Duration.ofSeconds(10));
@@ -95,7 +95,7 @@ class ClusterSupervisorWaitingTest {
   }
 
   @Test
-  void stalledCommitsAfterARestartBlockTheIncidentOnlyIfTheyLast() throws InterruptedException {
+  void stalledCommitsAfterRestartBlockIncidentOnlyIfPersistent() throws InterruptedException {
     startWaiting();
     fixture.testCluster = TestCluster.healthy();
     fixture.forcedDiagnosis = Kind.COMMITS_STALLED;

@@ -64,21 +64,21 @@ class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
   }
 
   @Test
-  void wakesOnARequest() {
+  void operationRequestWakesSupervisor() {
     supervisor.submit(fixture.operation(PendingOperation.Kind.SWITCHOVER, "beta", "maintenance"));
 
     assertThat(log).containsExactly("ring");
   }
 
   @Test
-  void wakesOnARunningFailover() {
+  void runningFailoverWakesSupervisor() {
     supervisor.resume(fixture.claim());
 
     assertThat(log).containsExactly("ring");
   }
 
   @Test
-  void wakesOnAnOpenIncident() {
+  void openIncidentWakesSupervisor() {
     supervisor.takeOverIncident(new RecordedIncident(new UUID(0, 1), cluster, "alpha"));
 
     assertThat(log).containsExactly("ring");
@@ -92,7 +92,7 @@ class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
   }
 
   @Test
-  void doesNotStopDuringAFailover() throws InterruptedException {
+  void supervisorDoesNotStopDuringFailover() throws InterruptedException {
     snapshotFactory.failoverBegan(cluster);
 
     runSupervisor(supervisor::stop, () -> snapshotFactory.failoverAbandoned(cluster));
@@ -110,7 +110,7 @@ class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
   }
 
   @Test
-  void timerWakesAHealthyClusterAfterOneSecond() throws InterruptedException {
+  void timerWakesSupervisorOfHealthyClusterAfterOneSecond() throws InterruptedException {
     runSupervisor(() -> {});
     log.clear();
 
@@ -124,7 +124,7 @@ class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
   }
 
   @Test
-  void timerWakesAtOnceWhenAVoteIsAwaited() throws InterruptedException {
+  void timerWakesSupervisorImmediatelyWhenVoteIsAwaited() throws InterruptedException {
     runSupervisor(() -> {});
     log.clear();
     snapshotFactory.promoting(Map.of(cluster, fixture.testCluster.node("beta").id()));
@@ -135,7 +135,7 @@ class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
   }
 
   @Test
-  void healthyProbeWakesOnlyAfterOneSecond() throws InterruptedException {
+  void healthyProbeWakesSupervisorOnlyAfterOneSecond() throws InterruptedException {
     runSupervisor(() -> {});
     assertThat(observationWakesSupervisor()).isFalse();
 
@@ -144,7 +144,7 @@ class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
   }
 
   @Test
-  void wakesWhenThePrimaryFails() throws InterruptedException {
+  void primaryFailureWakesSupervisor() throws InterruptedException {
     runSupervisor(() -> {});
 
     fixture.testCluster.fails("alpha", FailureKind.CONNECTION_LOST);
@@ -153,7 +153,7 @@ class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
   }
 
   @Test
-  void wakesWhenAStandbyFails() throws InterruptedException {
+  void standbyFailureWakesSupervisor() throws InterruptedException {
     runSupervisor(() -> {});
 
     fixture.testCluster.refuses("beta");
@@ -162,7 +162,7 @@ class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
   }
 
   @Test
-  void wakesOnRecovery() throws InterruptedException {
+  void nodeRecoveryWakesSupervisor() throws InterruptedException {
     runSupervisor(() -> {});
     fixture.forcedDiagnosis = Kind.DEGRADED;
     supervisor.evaluate();
@@ -173,7 +173,7 @@ class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
   }
 
   @Test
-  void wakesOnAnInventoryChange() throws InterruptedException {
+  void inventoryChangeWakesSupervisor() throws InterruptedException {
     runSupervisor(() -> {});
 
     fixture.testCluster.paused();
@@ -183,7 +183,7 @@ class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
   }
 
   @Test
-  void wakesOnAnOwnershipChange() throws InterruptedException {
+  void ownershipChangeWakesSupervisor() throws InterruptedException {
     runSupervisor(() -> {});
     log.clear();
     ClusterObserved observed = fixture.observed();

@@ -43,7 +43,7 @@ class ClusterSupervisorYieldingTest {
   }
 
   @Test
-  void refusesCommitAloneInAMonitorOnlyCluster() throws InterruptedException {
+  void refusesCommitsWithoutStandbyInMonitorOnlyCluster() throws InterruptedException {
     fixture.forcedDiagnosis = Kind.COMMITS_STALLED;
     fixture.servers.downNodes.clear();
     ClusterSupervisor supervisor = fixture.supervisor(new WatchedOnly());

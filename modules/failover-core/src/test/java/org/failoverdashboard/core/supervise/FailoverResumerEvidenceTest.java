@@ -42,7 +42,7 @@ class FailoverResumerEvidenceTest {
 
   @ParameterizedTest
   @CsvSource({"beta, alpha, true", "beta, beta, false", "gamma, alpha, false", ", alpha, false"})
-  void yieldsToAnAdoptionOnlyWhenTheChosenNodeIsDown(
+  void failoverYieldsToAdoptionOnlyWhenCandidateIsDown(
       @Nullable String candidate, String requestedNode, boolean expectedToYield)
       throws InterruptedException {
     fixture.testCluster.refusesPastSilenceLimit("beta");
@@ -60,7 +60,7 @@ class FailoverResumerEvidenceTest {
   }
 
   @Test
-  void chosenNodeIsDownAfterTheSilenceLimit() throws InterruptedException {
+  void unresponsiveCandidateCountsAsDownAfterSilenceLimit() throws InterruptedException {
     fixture.testCluster.refusesFor("beta", Duration.ofMillis(500));
 
     fixture.nanos = TestCluster.NOW - 1;
@@ -74,7 +74,7 @@ class FailoverResumerEvidenceTest {
   }
 
   @Test
-  void doesNotYieldWhenProgressIsUnreadable() throws InterruptedException {
+  void failoverDoesNotYieldToAdoptionWhenProgressIsUnreadable() throws InterruptedException {
     fixture.testCluster.refusesPastSilenceLimit("beta");
     fixture.repository.failingCalls.add("progress");
 
@@ -87,7 +87,7 @@ class FailoverResumerEvidenceTest {
 
   /** The records may have been read before it ended. */
   @Test
-  void doesNotResumeAfterYieldingToAnotherManager() throws InterruptedException {
+  void failoverIsNotResumedAfterYieldingToAnotherManager() throws InterruptedException {
     failoverResumer.yieldToOtherManager(fixture.claim());
 
     assertThat(fixture.repository.log).containsExactly("abandoned");
@@ -222,7 +222,7 @@ class FailoverResumerEvidenceTest {
 
   /** Commits waited for nobody, so that a primary that lives on could not be stopped. */
   @Test
-  void laterRefusalConfirmsAnUnresponsivePrimaryDead() throws InterruptedException {
+  void connectionRefusalConfirmsThatUnresponsivePrimaryIsDead() throws InterruptedException {
     fixture.testCluster = TestCluster.deadPrimary("").maxLossBytes(10_000).primaryMayBeAlive();
     fixture.servers.downNodes.add("alpha");
     setPromotingNode(null);
@@ -233,7 +233,7 @@ class FailoverResumerEvidenceTest {
   }
 
   @Test
-  void doesNotBackOffAfterCompletingWithoutWitnesses() throws InterruptedException {
+  void failoverCompletedWithoutWitnessesStartsNoBackoff() throws InterruptedException {
     fixture.testCluster.detached("gamma", 1000).refusesPastSilenceLimit("alpha");
     fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
     setPromotingNode(null);

@@ -50,7 +50,7 @@ class FailoverResumerTest {
         "PRIMARY_UNREACHABLE",
         "NO_PRIMARY"
       })
-  void abandonsWhenThePrimaryIsReachable(Kind kind) throws InterruptedException {
+  void abandonsFailoverWhenPrimaryIsReachable(Kind kind) throws InterruptedException {
     fixture.forcedDiagnosis = kind;
 
     assertThat(resume(fixture.claim())).isEqualTo(NextEvaluation.WHEN_WOKEN);
@@ -83,7 +83,7 @@ class FailoverResumerTest {
 
   /** Whoever led before saw the outage begin; a clock of its own would make it too short. */
   @Test
-  void omitsDurationsAfterATakeover() throws InterruptedException {
+  void eventsOmitDurationsAfterLeaderChange() throws InterruptedException {
     resume(fixture.claim());
 
     assertThat(fixture.eventTypes()).contains("incident.writable", "incident.streaming_again");
@@ -94,7 +94,7 @@ class FailoverResumerTest {
 
   /** It was judged by whoever chose the node, and is not nothing. */
   @Test
-  void omitsTheLossWhenOnlyFinishingThePromotion() throws InterruptedException {
+  void eventOmitsDataLossWhenOnlyFinishingPromotion() throws InterruptedException {
     fixture.testCluster.detached("beta", 1000);
     fixture.repository.progress =
         new FailoverProgress(
@@ -112,7 +112,7 @@ class FailoverResumerTest {
   }
 
   @Test
-  void continuesOnStalledWritesIfThePolicyAllows() throws InterruptedException {
+  void continuesFailoverOnStalledWritesIfPolicyAllows() throws InterruptedException {
     fixture.testCluster.onWritesStalled(FailureResponse.FAIL_OVER);
     fixture.forcedDiagnosis = Kind.WRITES_STALLED;
 
@@ -123,7 +123,7 @@ class FailoverResumerTest {
 
   /** It is not lost while the witnesses are asked, and offered only once. */
   @Test
-  void pollsAndRetriesWhenEvidenceIsMissing() throws InterruptedException {
+  void pollsWitnessesAndRetriesWithoutEvidenceOfFailure() throws InterruptedException {
     fixture.forcedDiagnosis = Kind.UNKNOWN;
     ClusterSupervisor supervisor = fixture.supervisor();
     FailoverClaim claim = fixture.claim();
@@ -140,7 +140,7 @@ class FailoverResumerTest {
   }
 
   @Test
-  void usesTheDetachedQuorumWhenWitnessesTimeOut() throws InterruptedException {
+  void completesFailoverWithDetachedQuorumWhenWitnessesTimeOut() throws InterruptedException {
     fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
     ClusterSupervisor supervisor = fixture.supervisor();
     supervisor.resume(fixture.claim());
@@ -175,7 +175,7 @@ class FailoverResumerTest {
   }
 
   @Test
-  void pollsIndefinitelyWhenNoStandbyIsDetached() throws InterruptedException {
+  void pollsWitnessesIndefinitelyWhenNoStandbyIsDetached() throws InterruptedException {
     fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
     fixture.repository.progress = FailoverProgress.NONE;
     ClusterSupervisor supervisor = fixture.supervisor();
@@ -201,7 +201,7 @@ class FailoverResumerTest {
   /** The control database kept the claim, and lost what came after it. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void abandonsWhenTheDetachRecordIsLost(boolean planned) throws InterruptedException {
+  void abandonsFailoverWhenDetachRecordIsLost(boolean planned) throws InterruptedException {
     fixture.testCluster =
         TestCluster.healthy().refuses("alpha").detached("beta", 1000).detached("gamma", 1000);
     fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
@@ -215,7 +215,7 @@ class FailoverResumerTest {
   }
 
   @Test
-  void pollsAnAttachedStandbyFirst() throws InterruptedException {
+  void pollsAttachedStandbyBeforeResumingFailover() throws InterruptedException {
     fixture.testCluster =
         TestCluster.healthy()
             .refuses("alpha")
@@ -229,7 +229,7 @@ class FailoverResumerTest {
   }
 
   @Test
-  void retriesWhenNoNodeResponds() throws InterruptedException {
+  void retriesResumptionWhenNoNodeResponds() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().refuses("alpha").refuses("beta").refuses("gamma");
     fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
 
@@ -364,7 +364,7 @@ class FailoverResumerTest {
 
   /** Nothing can be published in its term any more. */
   @Test
-  void endsAFailoverOfAnEarlierTermWithoutChanges() throws InterruptedException {
+  void endsFailoverOfEarlierTermWithoutChangingServers() throws InterruptedException {
     resume(withTerm(fixture.testCluster.cluster().term() - 1, fixture.claim()));
 
     assertThat(fixture.repository.log).contains("abandoned");
@@ -422,7 +422,7 @@ class FailoverResumerTest {
 
   /** It serves everybody but this program. */
   @Test
-  void keepsAPrimaryAtItsConnectionLimit() throws InterruptedException {
+  void doesNotReplacePrimaryAtItsConnectionLimit() throws InterruptedException {
     fixture.testCluster =
         TestCluster.healthy()
             .detached("beta", 1000)
@@ -471,7 +471,7 @@ class FailoverResumerTest {
   @EnumSource(
       value = FailureKind.class,
       names = {"TOO_MANY_CONNECTIONS", "TIMED_OUT", "REFUSED"})
-  void doesNotFenceThePrimaryForAnUnresponsiveHeldBackNode(@Nullable FailureKind primaryFailure)
+  void doesNotFencePrimaryWhenFencedCandidateIsUnresponsive(@Nullable FailureKind primaryFailure)
       throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().refuses("beta");
     if (primaryFailure != null) {
@@ -492,7 +492,7 @@ class FailoverResumerTest {
   /** It took no writes, and the old primary may have taken some since. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void doesNotPromoteAHeldBackNodeThatIsDownOrFenced(boolean down) throws InterruptedException {
+  void doesNotPromoteCandidateThatIsDownOrFenced(boolean down) throws InterruptedException {
     fixture.testCluster =
         down
             ? TestCluster.healthy().refusesPastSilenceLimit("beta")
@@ -528,7 +528,7 @@ class FailoverResumerTest {
   /** A silent one may have been promoted, and writes that hang are what it was begun for. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void replacesThePrimaryIfItStallsOrTheChosenNodeMayHaveWrites(boolean unresponsive)
+  void replacesPrimaryIfStalledOrCandidateMayHaveAcceptedWrites(boolean unresponsive)
       throws InterruptedException {
     fixture.testCluster =
         TestCluster.healthy().detached("beta", 1000).onWritesStalled(FailureResponse.FAIL_OVER);
@@ -593,7 +593,7 @@ class FailoverResumerTest {
 
   /** With it nobody promotes it any more, and the old primary is still dead. */
   @Test
-  void decidesAgainWhenTheChosenNodeHasAnUpstream() throws InterruptedException {
+  void abandonsFailoverWhenCandidateHasUpstreamAgain() throws InterruptedException {
     fixture.testCluster = TestCluster.deadPrimary();
 
     resumePromotionOf("beta");
@@ -693,8 +693,7 @@ class FailoverResumerTest {
   /** The control database recorded the promotion, and went away before it said so. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void rollsBackAnUnexecutedPromotionOnFreshEvidence(boolean streaming)
-      throws InterruptedException {
+  void rollsBackUnexecutedPromotionAfterFreshProbes(boolean streaming) throws InterruptedException {
     fixture.testCluster = TestCluster.healthy();
     fixture.testCluster =
         streaming
@@ -720,7 +719,7 @@ class FailoverResumerTest {
    * back.
    */
   @Test
-  void doesNotFenceAReleasedPrimaryForAnUnavailableTarget() throws InterruptedException {
+  void doesNotFenceReleasedPrimaryWhenTargetIsUnavailable() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().refuses("gamma");
     fixture.servers.downNodes.clear();
     fixture.servers.downNodes.add("gamma");

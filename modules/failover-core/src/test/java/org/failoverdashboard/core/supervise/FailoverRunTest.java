@@ -44,7 +44,8 @@ class FailoverRunTest {
   /** The first reading may have begun before the end was recorded. */
   @ParameterizedTest
   @ValueSource(strings = {"completed", "abandoned", "switchover"})
-  void resumesOnTheSecondReadWhenTheEndWasLost(String scenario) throws InterruptedException {
+  void resumesFailoverOnSecondReadIfItsEndWasNotRecorded(String scenario)
+      throws InterruptedException {
     switch (scenario) {
       case "abandoned" -> fixture.servers.onCall = call -> fixture.testCluster.paused();
       case "switchover" -> requestSwitchover();
@@ -60,7 +61,7 @@ class FailoverRunTest {
 
   /** Both hold every commit; a command may have made another server of beta a moment later. */
   @Test
-  void skipsANodeThatIsBeingRebuilt() throws InterruptedException {
+  void failoverSkipsNodeThatIsBeingRebuilt() throws InterruptedException {
     snapshotFactory.tryStartRejoin(
         fixture.testCluster.cluster().id(), fixture.testCluster.node("beta").id());
 
@@ -71,7 +72,7 @@ class FailoverRunTest {
 
   /** What still runs then only waits, as for a stream that a missing slot keeps from beginning. */
   @Test
-  void includesARebuiltStandbyWhileItsCommandStillRuns() throws InterruptedException {
+  void failoverIncludesRebuiltStandbyWhileRejoinCommandStillRuns() throws InterruptedException {
     long now = fixture.nanos;
     fixture.nanos = now - Duration.ofMinutes(2).toNanos();
     snapshotFactory.tryStartRejoin(
@@ -176,7 +177,7 @@ class FailoverRunTest {
   }
 
   @Test
-  void backsOffAfterAnError() throws InterruptedException {
+  void delaysNextFailoverAttemptAfterError() throws InterruptedException {
     supervisor.backOffAfterError();
 
     assertRetriedAfter(Duration.ofSeconds(1));

@@ -12,13 +12,13 @@ class FailoverWarmUpTest {
   private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
 
   @Test
-  void completesAFailover() throws InterruptedException {
+  void warmUpCompletesSimulatedFailover() throws InterruptedException {
     assertThat(FailoverWarmUp.run(fixture.testCluster.topology(), fixture, fixture))
         .isInstanceOf(FailoverResult.Completed.class);
   }
 
   @Test
-  void completesASwitchover() throws InterruptedException {
+  void warmUpCompletesSimulatedSwitchover() throws InterruptedException {
     PreFailoverTopology preFailoverTopology = fixture.testCluster.topology();
     Node target = preFailoverTopology.standbys().getLast();
 
@@ -27,7 +27,7 @@ class FailoverWarmUpTest {
   }
 
   @Test
-  void hasNoSideEffects() throws InterruptedException {
+  void warmUpHasNoSideEffects() throws InterruptedException {
     ClusterSupervisor supervisor = fixture.supervisor();
 
     supervisor.warmUp();
@@ -39,7 +39,7 @@ class FailoverWarmUpTest {
   }
 
   @Test
-  void skipsAClusterWithoutAPrimary() throws InterruptedException {
+  void warmUpSkipsClusterWithoutPrimary() throws InterruptedException {
     fixture.testCluster.withPrimary(null);
     ClusterSupervisor supervisor = fixture.supervisor();
     supervisor.warmUp();

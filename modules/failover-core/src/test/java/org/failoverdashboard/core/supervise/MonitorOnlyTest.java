@@ -55,7 +55,7 @@ class MonitorOnlyTest implements PreflightChecks {
   }
 
   @Test
-  void doesNotFailOver() throws InterruptedException {
+  void monitorOnlyClusterDoesNotFailOver() throws InterruptedException {
     fixture.testCluster = TestCluster.deadPrimary();
 
     supervisor().evaluate();
@@ -66,7 +66,7 @@ class MonitorOnlyTest implements PreflightChecks {
 
   /** What was found before may be a minute old: the standbys tell as soon as they are asked. */
   @Test
-  void stopsAfterDetectingANewManager() throws InterruptedException {
+  void abandonsFailoverAfterDetectingAnotherFailoverManager() throws InterruptedException {
     fixture.testCluster = TestCluster.deadPrimary();
     fixture.servers.manager = "Patroni";
     before = Readiness.NO_FINDINGS;
@@ -82,7 +82,7 @@ class MonitorOnlyTest implements PreflightChecks {
 
   /** Whoever began lost its control database for long, and another installation took over. */
   @Test
-  void endsAnEarlierFailoverWithoutChanges() throws InterruptedException {
+  void endsEarlierFailoverWithoutChangingServers() throws InterruptedException {
     fixture.repository.progress =
         new FailoverProgress(fixture.testCluster.node("beta").id(), true, Map.of());
     ClusterSupervisor supervisor = supervisor();
@@ -108,7 +108,7 @@ class MonitorOnlyTest implements PreflightChecks {
   }
 
   @Test
-  void makesMonitoringReadOnly() throws InterruptedException {
+  void monitoringIsReadOnlyInMonitorOnlyCluster() throws InterruptedException {
     supervisor().evaluate();
     assertThat(fixture.externallyManaged).isFalse();
 
@@ -150,7 +150,7 @@ class MonitorOnlyTest implements PreflightChecks {
   }
 
   @Test
-  void adoptsWithoutFencing() throws InterruptedException {
+  void adoptsNewPrimaryWithoutFencingOtherNodes() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().writes("gamma", 1100, 2);
     ClusterSupervisor supervisor = supervisor();
     supervisor.submit(fixture.operation(PendingOperation.Kind.ADOPT, "gamma", "it is"));

@@ -15,7 +15,7 @@ class ObservedNodeStateTest {
   private final Node beta = fixture.testCluster.node("beta");
 
   @Test
-  void refusingNodeIsDownButUnresponsiveNodeIsNot() {
+  void nodeRefusingConnectionsIsDownButUnresponsiveNodeIsNot() {
     assertThat(nodeState.isDown(beta)).isFalse();
 
     fixture.testCluster.fails("beta", FailureKind.TIMED_OUT);
@@ -33,7 +33,7 @@ class ObservedNodeStateTest {
   }
 
   @Test
-  void minimumPositionIncludesThePrimarysReport() {
+  void minimumWalPositionIncludesPositionReportedByPrimary() {
     fixture.testCluster.sendsTo("alpha", 1, "beta", "quorum");
 
     assertThat(nodeState.minimumPosition(beta)).isEqualTo(new Lsn(1000));

@@ -37,7 +37,7 @@ class PrimaryReconcilerOutageTest {
   }
 
   @Test
-  void releasesAfterAMinuteWithoutTheControlDatabase() throws InterruptedException {
+  void releasesQuiescedPrimaryAfterMinuteWithoutControlDatabase() throws InterruptedException {
     assertReleasedAfterAMinute();
 
     assertThat(fixture.repository.log).isEmpty();
@@ -45,7 +45,7 @@ class PrimaryReconcilerOutageTest {
   }
 
   @Test
-  void leavesReleaseToTheLeaderWhileTheControlDatabaseIsUp() throws InterruptedException {
+  void onlyLeaderReleasesPrimaryWhileControlDatabaseIsUp() throws InterruptedException {
     evaluateForSeconds(30);
     fixture.database = ControlDatabase.State.READY;
     evaluateForSeconds(2);
@@ -55,7 +55,7 @@ class PrimaryReconcilerOutageTest {
   }
 
   @Test
-  void newSwitchoverRestartsTheWait() throws InterruptedException {
+  void newSwitchoverRestartsReleaseDelay() throws InterruptedException {
     evaluateForSeconds(30);
     fixture.testCluster = quiescedCluster(8).streams("gamma", 1000);
 
@@ -64,7 +64,7 @@ class PrimaryReconcilerOutageTest {
 
   /** An observer that slept cannot know what happened meanwhile. */
   @Test
-  void tenSecondGapRestartsTheWait() throws InterruptedException {
+  void tenSecondEvaluationGapRestartsReleaseDelay() throws InterruptedException {
     evaluateForSeconds(55);
     fixture.advance(Duration.ofSeconds(10));
 
@@ -72,7 +72,7 @@ class PrimaryReconcilerOutageTest {
   }
 
   @Test
-  void shorterGapDoesNotRestartTheWait() throws InterruptedException {
+  void evaluationGapUnderTenSecondsDoesNotRestartReleaseDelay() throws InterruptedException {
     evaluateForSeconds(55);
 
     evaluateAfter(Duration.ofSeconds(10).minusNanos(1));
@@ -82,7 +82,7 @@ class PrimaryReconcilerOutageTest {
 
   /** One that was told to leave recovery would not connect again. */
   @Test
-  void reattachesStandbysBeforeRelease() throws InterruptedException {
+  void reattachesStandbysBeforeReleasingPrimary() throws InterruptedException {
     fixture.testCluster.detached("gamma", 1000);
     evaluateForSeconds(60);
     assertThat(fixture.servers.log).containsExactly("restore gamma");
@@ -95,7 +95,8 @@ class PrimaryReconcilerOutageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"receives nothing", "is gone", "is in maintenance", "has no record"})
-  void doesNotReleaseWhileAStandbyCannotStream(String gammaState) throws InterruptedException {
+  void doesNotReleasePrimaryWhileStandbyCannotStream(String gammaState)
+      throws InterruptedException {
     fixture.testCluster = quiescedCluster(7);
     switch (gammaState) {
       case "receives nothing" -> fixture.testCluster.receivesNothing("gamma", 1000);
@@ -122,7 +123,7 @@ class PrimaryReconcilerOutageTest {
   }
 
   @Test
-  void requiresFreshEvidenceOfStreaming() throws InterruptedException {
+  void releasingPrimaryRequiresFreshEvidenceOfStreaming() throws InterruptedException {
     fixture.nanos = TestCluster.NOW;
 
     evaluateForSeconds(60);
@@ -132,7 +133,7 @@ class PrimaryReconcilerOutageTest {
   }
 
   @Test
-  void doesNotReleaseInAnUnmonitoredCluster() throws InterruptedException {
+  void doesNotReleasePrimaryOfUnmonitoredCluster() throws InterruptedException {
     evaluateForSeconds(59);
     fixture.onProbe = () -> fixture.unobserved = true;
 
@@ -143,7 +144,7 @@ class PrimaryReconcilerOutageTest {
   }
 
   @Test
-  void retriesAFailedReleaseAfterOneSecond() throws InterruptedException {
+  void retriesFailedPrimaryReleaseAfterOneSecond() throws InterruptedException {
     evaluateForSeconds(59);
     fixture.advance(SECOND);
     for (int attempt = 0; attempt < 2; attempt++) {

@@ -43,7 +43,7 @@ class PrimaryReconcilerRequestTest {
   }
 
   @Test
-  void doesNotUnfenceInAnUnmonitoredCluster() throws InterruptedException {
+  void doesNotUnfenceAdoptedNodeInUnmonitoredCluster() throws InterruptedException {
     fenceAlphaWhileBetaWrites();
     fixture.onProbe = () -> fixture.unobserved = true;
 
@@ -53,7 +53,7 @@ class PrimaryReconcilerRequestTest {
   }
 
   @Test
-  void doesNotUnfenceWhileAnotherWriterRemains() throws InterruptedException {
+  void doesNotUnfenceAdoptedNodeWhileAnotherWriterRemains() throws InterruptedException {
     fenceAlphaWhileBetaWrites();
     fixture.servers.failingCalls.add("fence beta");
 
@@ -80,7 +80,7 @@ class PrimaryReconcilerRequestTest {
   }
 
   @Test
-  void commitAloneProbesUntilTheSettingApplies() throws InterruptedException {
+  void allowingCommitsWithoutStandbyProbesUntilSettingApplies() throws InterruptedException {
     fixture.forcedDiagnosis = Kind.COMMITS_STALLED;
     Queue<String> observedSettings = new ArrayDeque<>(List.of("ANY 1 (*)", "ANY 1 (*)", ""));
     fixture.onProbe =
@@ -93,7 +93,7 @@ class PrimaryReconcilerRequestTest {
   }
 
   @Test
-  void commitAloneTimesOutAfterFiveSeconds() throws InterruptedException {
+  void allowingCommitsWithoutStandbyTimesOutAfterFiveSeconds() throws InterruptedException {
     fixture.forcedDiagnosis = Kind.COMMITS_STALLED;
     long requestedNanos = fixture.nanos;
 
@@ -104,7 +104,7 @@ class PrimaryReconcilerRequestTest {
   }
 
   @Test
-  void failsOverAtOnceIfThePrimaryDiesDuringCommitAlone() throws InterruptedException {
+  void failsOverIfPrimaryDiesWhileAllowingCommitsWithoutStandby() throws InterruptedException {
     fixture.forcedDiagnosis = Kind.COMMITS_STALLED;
     fixture.onProbe = () -> fixture.testCluster = TestCluster.deadPrimary();
     long requestedNanos = fixture.nanos;
@@ -119,7 +119,7 @@ class PrimaryReconcilerRequestTest {
   }
 
   @Test
-  void refusesCommitAloneWhenNoCommitWaits() throws InterruptedException {
+  void refusesCommitsWithoutStandbyWhenNoCommitIsWaiting() throws InterruptedException {
     submitOperation(PendingOperation.Kind.COMMIT_ALONE, "alpha");
 
     assertThat(fixture.repository.log).containsExactly("refuse nothing-waits");

@@ -19,7 +19,7 @@ class PrimaryReconcilerTest {
   private final ClusterSupervisor supervisor = fixture.supervisor();
 
   @Test
-  void publishesTheWritableNode() throws InterruptedException {
+  void publishesWritableNodeAsPrimary() throws InterruptedException {
     fixture.testCluster.withPrimary(null);
 
     supervisor.evaluate();
@@ -46,7 +46,7 @@ class PrimaryReconcilerTest {
   }
 
   @Test
-  void nonLeaderDoesNotPublish() throws InterruptedException {
+  void nonLeaderDoesNotPublishPrimary() throws InterruptedException {
     fixture.testCluster.withPrimary(null);
     fixture.repository.ownToken = 2;
 
@@ -56,7 +56,7 @@ class PrimaryReconcilerTest {
   }
 
   @Test
-  void retriesAFailedPublication() throws InterruptedException {
+  void retriesPublishingPrimaryAfterFailure() throws InterruptedException {
     fixture.testCluster.withPrimary(null);
     fixture.repository.failingCalls.add("adopt");
     supervisor.evaluate();
@@ -106,7 +106,7 @@ class PrimaryReconcilerTest {
   }
 
   @Test
-  void doesNotFenceWithAStaleIntent() throws InterruptedException {
+  void doesNotFencePrimaryWhenRecordedIntentIsStale() throws InterruptedException {
     addStrayPrimary();
     fixture.repository.afterRecord = () -> fixture.advance(Duration.ofSeconds(1));
 
@@ -116,7 +116,7 @@ class PrimaryReconcilerTest {
   }
 
   @Test
-  void fencesWithAnIntentJustWithinTheLimit() throws InterruptedException {
+  void fencesPrimaryWhenIntentIsJustWithinAgeLimit() throws InterruptedException {
     addStrayPrimary();
     fixture.repository.afterRecord = () -> fixture.advance(Duration.ofSeconds(1).minusNanos(1));
 
@@ -127,7 +127,7 @@ class PrimaryReconcilerTest {
 
   /** Scenario 18: its leader slept, and took the writers away after the switchover was undone. */
   @Test
-  void releasesALeftoverQuiesceInANewTerm() throws InterruptedException {
+  void releasesPrimaryLeftQuiescedInNewTerm() throws InterruptedException {
     quiescePrimary();
 
     supervisor.evaluate();
@@ -140,7 +140,7 @@ class PrimaryReconcilerTest {
 
   /** It may promote a standby any moment. */
   @Test
-  void doesNotReleaseAnotherInstallationsQuiesce() throws InterruptedException {
+  void doesNotReleasePrimaryQuiescedByAnotherInstallation() throws InterruptedException {
     quiescePrimary();
     ClusterSupervisor nonOwnerSupervisor = fixture.supervisor(new HoldsNothing());
 
@@ -154,7 +154,7 @@ class PrimaryReconcilerTest {
   }
 
   @Test
-  void doesNotReleaseWhenRecordsAreUnreadable() throws InterruptedException {
+  void doesNotReleasePrimaryWhenRecordsAreUnreadable() throws InterruptedException {
     quiescePrimary();
     fixture.repository.rolledBackTerms.add(7L);
     fixture.repository.failingCalls.add("undone");
@@ -204,7 +204,7 @@ class PrimaryReconcilerTest {
   }
 
   @Test
-  void doesNotReleaseAfterLosingTheLease() throws InterruptedException {
+  void doesNotReleasePrimaryAfterLosingLease() throws InterruptedException {
     quiescePrimary();
     fixture.onProbe = () -> fixture.repository.leaderToken = 2;
 
@@ -214,7 +214,7 @@ class PrimaryReconcilerTest {
   }
 
   @Test
-  void retriesAFailedRelease() throws InterruptedException {
+  void retriesReleasingPrimaryAfterFailure() throws InterruptedException {
     quiescePrimary();
     fixture.servers.failingCalls.add("release alpha");
     supervisor.evaluate();
@@ -228,7 +228,7 @@ class PrimaryReconcilerTest {
   }
 
   @Test
-  void doesNotReleaseDuringASwitchover() throws InterruptedException {
+  void doesNotReleasePrimaryDuringSwitchover() throws InterruptedException {
     quiescePrimary();
     SnapshotFactory snapshotFactory = fixture.snapshotFactory();
     snapshotFactory.failoverBegan(fixture.testCluster.cluster().id());
@@ -239,7 +239,7 @@ class PrimaryReconcilerTest {
   }
 
   @Test
-  void doesNotReleaseWhenTheRecordIsRejected() throws InterruptedException {
+  void doesNotReleasePrimaryWhenRecordingIsRejected() throws InterruptedException {
     quiescePrimary();
     fixture.repository.failingCalls.add("adopt");
 
@@ -251,7 +251,7 @@ class PrimaryReconcilerTest {
   }
 
   @Test
-  void doesNotReleaseWhenPausedOrInMaintenance() throws InterruptedException {
+  void doesNotReleasePrimaryWhenPausedOrInMaintenance() throws InterruptedException {
     quiescePrimary();
     fixture.testCluster.paused();
     supervisor.evaluate();

@@ -15,7 +15,7 @@ class ReplayWaitDetectorTest {
   private final ReplayWaitDetector detector = new ReplayWaitDetector();
 
   @Test
-  void excludesTheStandbyUntilReplayResumesIfAFlushedCommitKeepsWaiting() {
+  void standbyIsUnavailableWhileFlushedCommitWaitsForReplay() {
     assertThat(availableAfterSample("7", 100)).isEqualTo(BETA);
     assertThat(availableAfterSample("7", 100)).isEmpty();
     assertThat(detector.availableStandbys(BETA, Set.of(), SynchronousSetting.of(""))).isEmpty();
@@ -24,7 +24,7 @@ class ReplayWaitDetectorTest {
   }
 
   @Test
-  void keepsTheStandbyWhileCommitsOnlyWaitForItsFlush() {
+  void standbyStaysAvailableWhileCommitsOnlyWaitForFlush() {
     assertThat(availableAfterSample("7", 99)).isEqualTo(BETA);
     assertThat(availableAfterSample("7", 99)).isEqualTo(BETA);
     assertThat(availableAfterSample("7", 100)).isEqualTo(BETA);
@@ -32,7 +32,7 @@ class ReplayWaitDetectorTest {
   }
 
   @Test
-  void samplesOncePerSecondWhileNoListedStandbyReplays() {
+  void samplesCommitsOncePerSecondWhileNoSynchronousStandbyReplays() {
     detector.availableStandbys(Set.of("beta", "gamma"), BETA, SETTING);
     assertThat(detector.needsSample(0)).isFalse();
 

@@ -62,7 +62,7 @@ class StandbyRepointerTest {
 
   /** On a busy host it may take longer to connect; a slot may be missing as well. */
   @Test
-  void waitsLongerWhenTheUpstreamIsCorrect() {
+  void delaysRepointingLongerForCorrectUpstreamThanForWrongOne() {
     fixture.servers.upstreams.put("gamma", "host=beta");
     reconcileAfterDelay();
     assertThat(fixture.servers.log).isEmpty();
@@ -135,7 +135,7 @@ class StandbyRepointerTest {
 
   /** Alpha may refuse it, or lack the WAL that it needs. */
   @Test
-  void repointsAStrandedCascadeAfterAGracePeriod() {
+  void repointsStrandedCascadingStandbyAfterGracePeriod() {
     fixture.testCluster =
         failedOver().streams("alpha", 2000, 2, "beta").receivesNothing("gamma", 900);
 
@@ -150,7 +150,7 @@ class StandbyRepointerTest {
 
   /** People made it one, and something else keeps it. */
   @Test
-  void keepsACascadeOnTheCurrentTimeline() {
+  void doesNotRepointCascadingStandbyOnCurrentTimeline() {
     fixture.testCluster =
         failedOver().streams("alpha", 2000, 2, "beta").receivesNothing("gamma", 2000, 2);
 
@@ -211,7 +211,7 @@ class StandbyRepointerTest {
 
   /** People turned gamma to beta themselves, which only its stream tells. */
   @Test
-  void keepsACascadeCreatedAfterFollowingTheNewPrimary() {
+  void keepsCascadingReplicationSetUpAfterFollowingNewPrimary() {
     NodeId gamma = fixture.testCluster.node("gamma").id();
     fixture.repository.missedReplacementNodes.add(gamma);
     fixture.testCluster =
@@ -246,7 +246,7 @@ class StandbyRepointerTest {
   }
 
   @Test
-  void doesNotRepointWithoutLeadershipOrAnIntent() {
+  void doesNotRepointStandbyWithoutLeadershipOrRecordedIntent() {
     fixture.repository.ownToken = 2;
     reconcileAfterDelay();
     fixture.repository.ownToken = 1;
@@ -259,7 +259,7 @@ class StandbyRepointerTest {
 
   /** The intent was recorded under the lease, which may be another's by now. */
   @Test
-  void doesNotRepointWithAStaleIntent() {
+  void doesNotRepointStandbyWhenIntentIsStale() {
     fixture.repository.afterRecord =
         () -> fixture.advance(fixture.supervisorContext().timeouts().intent());
 
@@ -269,7 +269,7 @@ class StandbyRepointerTest {
   }
 
   @Test
-  void reportsAFailureOnceAndBacksOff() {
+  void reportsRepointFailureOnceAndBacksOff() {
     fixture.servers.failingCalls.add("follow gamma");
     reconcileAfterDelay();
     for (int seconds : new int[] {5, 10, 20}) {
@@ -285,7 +285,7 @@ class StandbyRepointerTest {
   }
 
   @Test
-  void waitsFiveSecondsBeforeRetrying() {
+  void waitsFiveSecondsBeforeRetryingRepoint() {
     fixture.servers.failingCalls.add("follow gamma");
     reconcileAfterDelay();
 

@@ -107,7 +107,7 @@ class SupervisedClusterTest {
 
   @ParameterizedTest
   @CsvSource({"true, gamma does not do it", "false, became unavailable during the switchover"})
-  void retriedRollbackKeepsOnlyItsOwnReason(boolean sameSwitchover, String reason)
+  void retriedRollbackKeepsReasonOnlyForSameSwitchover(boolean sameSwitchover, String reason)
       throws InterruptedException {
     fixture.servers.downNodes.clear();
     fixture.servers.failingCalls.addAll(List.of("catch up gamma", "release alpha"));

@@ -16,13 +16,13 @@ public record ConnectionSetting(String client, String text, String note) {
     if (cluster.nodes().isEmpty()) {
       return List.of();
     }
-    String hosts =
+    String hostList =
         cluster.nodes().stream()
             .map(node -> node.address().toString())
             .collect(Collectors.joining(","));
     String uri =
         "postgresql://USER@"
-            + hosts
+            + hostList
             + "/DATABASE?target_session_attrs=read-write&connect_timeout=2";
     String fencingNote =
         "Keep read-write: target_session_attrs=primary also connects to a fenced former primary.";
@@ -31,13 +31,13 @@ public record ConnectionSetting(String client, String text, String note) {
             "libpq", uri, "For psql, psycopg and other drivers based on libpq. " + fencingNote),
         new ConnectionSetting(
             "JDBC",
-            jdbcUrl(hosts),
+            jdbcUrl(hostList),
             "Use a pool that retries, and keep loadBalanceHosts. Since driver 42.7.11, an attempt fails if it meets"
                 + " an unresponsive host first. In this driver, primary skips a fenced former primary."),
         new ConnectionSetting(
             "Npgsql",
             "Host="
-                + hosts
+                + hostList
                 + ";Database=DATABASE;Username=USER;Target Session Attributes=read-write;Timeout=2;Host Recheck Seconds=1",
             "Keep read-write: primary and prefer-primary also connect to a fenced former primary."),
         new ConnectionSetting("pgx", uri, fencingNote),

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param hostKeys the accepted public host keys, each as its type and its Base64 value
  */
 public record HostAccess(String user, int port, List<String> hostKeys) {
-  private static final int MAX_KEYS = 10;
+  private static final int MAX_HOST_KEYS = 10;
 
   public HostAccess {
     hostKeys = List.copyOf(hostKeys);
@@ -28,7 +28,7 @@ public record HostAccess(String user, int port, List<String> hostKeys) {
     }
     if (hostKeys == null
         || hostKeys.isEmpty()
-        || hostKeys.size() > MAX_KEYS
+        || hostKeys.size() > MAX_HOST_KEYS
         || !hostKeys.stream()
             .allMatch(key ->
                 key != null

@@ -88,7 +88,7 @@ public final class LoadBalancerPolls {
     List<ClientProblem> problems = new ArrayList<>();
     clients.forEach((client, seriesByNode) -> {
       // With keepalived, for example, each host polls only its own node.
-      Collection<Map<NodeId, Series>> group =
+      Collection<Map<NodeId, Series>> clientGroup =
           seriesByNode.size() == 1 ? clients.values() : List.of(seriesByNode);
       cluster.nodes().stream()
           .filter(node -> node.promotion() == Promotion.ALLOWED)
@@ -96,7 +96,7 @@ public final class LoadBalancerPolls {
               seriesByNode.values().stream()
                   .anyMatch(series ->
                       series.isRegular(now)
-                          && group.stream()
+                          && clientGroup.stream()
                               .flatMap(it -> Stream.ofNullable(it.get(node.id())))
                               .allMatch(series::outlasts)))
           .forEach(node ->

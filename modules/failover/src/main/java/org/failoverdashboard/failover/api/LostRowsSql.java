@@ -19,63 +19,63 @@ public final class LostRowsSql {
 
   private final LostRows table;
   private final String name;
-  private final String columns;
+  private final String columnList;
   private final String insertPrefix;
   private final StringJoiner lines = new StringJoiner("\n", "", "\n");
 
   private LostRowsSql(LostRows table) {
     this.table = table;
     name = quoteIdentifier(table.schema()) + "." + quoteIdentifier(table.table());
-    columns = join(table.columns(), LostRowsSql::quoteIdentifier);
-    insertPrefix = "INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE ".formatted(name, columns);
+    columnList = joinFormatted(table.columns(), LostRowsSql::quoteIdentifier);
+    insertPrefix = "INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE ".formatted(name, columnList);
   }
 
   public static String script(LostRows table) {
-    return new LostRowsSql(table).build();
+    return new LostRowsSql(table).buildScript();
   }
 
-  private String build() {
-    List<Row> uncertainRows = rows(Origin.REINSERTED, Origin.UNKNOWN);
+  private String buildScript() {
+    List<Row> uncertainRows = rowsWithOrigin(Origin.REINSERTED, Origin.UNKNOWN);
     addHeader();
     lines.add("SET client_encoding = 'UTF8';").add("BEGIN;");
     if (!table.triggers().isEmpty()) {
       lines.add(
           "-- These triggers already ran. The rows that they wrote are in the other tables' files.");
-      addTriggers("DISABLE");
+      alterTriggers("DISABLE");
     }
     // The comparison comes first, so that it does not match rows that this script inserts.
     if (!uncertainRows.isEmpty()) {
       addComparison(uncertainRows);
     }
-    rows(Origin.INSERTED)
+    rowsWithOrigin(Origin.INSERTED)
         .forEach(row -> addRow(insertPrefix + "VALUES (" + values(row) + ")", row));
     if (!uncertainRows.isEmpty()) {
       addMissingRows();
     }
     addUpdates(
-        rows(Origin.UPDATED),
+        rowsWithOrigin(Origin.UPDATED),
         "Updated rows",
         "They could overwrite newer data. If the key changed or there is none, delete the old version first.");
     addUpdates(
-        rows(Origin.MOVED),
+        rowsWithOrigin(Origin.MOVED),
         "Rows that may have moved between partitions",
         "Delete the old version from its partition first.");
     if (!table.triggers().isEmpty()) {
       lines.add("SET CONSTRAINTS ALL IMMEDIATE;"); // ALTER TABLE fails while checks are pending.
-      addTriggers("ENABLE");
+      alterTriggers("ENABLE");
     }
     return lines.add("COMMIT;").toString();
   }
 
   private void addHeader() {
-    int count = table.rows().size();
+    int rowCount = table.rows().size();
     lines.add(
         "-- %s transactions wrote %s%d %s to %s in the database %s.%s"
             .formatted(
                 table.lossExcluded() ? "Unacknowledged" : "Lost",
                 table.complete() ? "" : "at least ",
-                count,
-                count == 1 ? "row" : "rows",
+                rowCount,
+                rowCount == 1 ? "row" : "rows",
                 name,
                 quoteIdentifier(table.database()),
                 table.complete() ? "" : " This file may be incomplete."));
@@ -85,12 +85,12 @@ public final class LostRowsSql {
         .add("-- Apply this file once. It does not repeat deletes or DDL, or advance sequences.");
   }
 
-  private void addTriggers(String action) {
+  private void alterTriggers(String action) {
     lines.add(
         "ALTER TABLE %s %s;"
             .formatted(
                 name,
-                join(
+                joinFormatted(
                     table.triggers(), trigger -> action + " TRIGGER " + quoteIdentifier(trigger))));
   }
 
@@ -101,15 +101,15 @@ public final class LostRowsSql {
         .add("-- A row also counts as missing if it was deleted since, or if its key changed.")
         .add(
             "CREATE TEMP TABLE lost_rows ON COMMIT DROP AS SELECT true AS lost_row_is_new,%s FROM %s WITH NO DATA;"
-                .formatted(columns, name));
+                .formatted(columnList, name));
     for (Row row : rows) {
       addRow(
           "INSERT INTO pg_temp.lost_rows VALUES (%s,%s)"
               .formatted(row.origin() == Origin.REINSERTED, values(row)),
           row);
     }
-    String lostRowText = rowOf("l", table.columns()) + "::text";
-    String current = rowOf("t", table.columns()) + "::text";
+    String lostRowText = rowExpression("l", table.columns()) + "::text";
+    String currentRowText = rowExpression("t", table.columns()) + "::text";
     if (table.key().isEmpty()) {
       lines.add(
           """
@@ -120,15 +120,15 @@ public final class LostRowsSql {
             FROM (SELECT ctid, %2$s, row_number() OVER (PARTITION BY %2$s ORDER BY lost_row_is_new) FROM pg_temp.lost_rows l) l (id, content, n)
             JOIN (SELECT %3$s, count(*) FROM ONLY %1$s t GROUP BY 1) t (content, copies) USING (content) WHERE n <= copies);\
           """
-              .formatted(name, lostRowText, current));
+              .formatted(name, lostRowText, currentRowText));
     } else {
       String sameKeyQuery =
           "SELECT FROM ONLY %s t WHERE %s = %s"
-              .formatted(name, rowOf("t", table.key()), rowOf("l", table.key()));
+              .formatted(name, rowExpression("t", table.key()), rowExpression("l", table.key()));
       lines
           .add(
               "DELETE FROM pg_temp.lost_rows l WHERE EXISTS (%s AND %s = %s);"
-                  .formatted(sameKeyQuery, current, lostRowText))
+                  .formatted(sameKeyQuery, currentRowText, lostRowText))
           .add(
               "UPDATE pg_temp.lost_rows l SET lost_row_is_new = NOT EXISTS (%s);"
                   .formatted(sameKeyQuery));
@@ -147,7 +147,7 @@ public final class LostRowsSql {
         -- To restore those rows too:
         -- %1$sSELECT %2$s FROM pg_temp.lost_rows%3$s;\
         """
-            .formatted(insertPrefix, columns, onConflict(table)));
+            .formatted(insertPrefix, columnList, onConflictClause(table)));
   }
 
   private void addUpdates(List<Row> rows, String description, String advice) {
@@ -159,22 +159,22 @@ public final class LostRowsSql {
             "DO $$ BEGIN RAISE WARNING '%s are commented out in this file: %d'; END $$;"
                 .formatted(description, rows.size()))
         .add("-- " + advice);
-    String onConflict = onConflict(table);
+    String conflictClause = onConflictClause(table);
     rows.forEach(
-        row -> addRow("-- " + insertPrefix + "VALUES (" + values(row) + ")" + onConflict, row));
+        row -> addRow("-- " + insertPrefix + "VALUES (" + values(row) + ")" + conflictClause, row));
   }
 
   private void addRow(String statement, Row row) {
     lines.add(statement + "; -- xid " + row.xid());
   }
 
-  private List<Row> rows(Origin... origins) {
+  private List<Row> rowsWithOrigin(Origin... origins) {
     List<Origin> selectedOrigins = List.of(origins);
     return table.rows().stream().filter(row -> selectedOrigins.contains(row.origin())).toList();
   }
 
-  private static String rowOf(String alias, List<String> columns) {
-    return "ROW(" + join(columns, column -> alias + "." + quoteIdentifier(column)) + ")";
+  private static String rowExpression(String alias, List<String> columns) {
+    return "ROW(" + joinFormatted(columns, column -> alias + "." + quoteIdentifier(column)) + ")";
   }
 
   private static String values(Row row) {
@@ -185,15 +185,15 @@ public final class LostRowsSql {
     return values.toString();
   }
 
-  private static String onConflict(LostRows table) {
+  private static String onConflictClause(LostRows table) {
     List<String> nonKeyColumns =
         table.columns().stream().filter(column -> !table.key().contains(column)).toList();
     return table.key().isEmpty() || nonKeyColumns.isEmpty()
         ? ""
         : " ON CONFLICT (%s) DO UPDATE SET %s"
             .formatted(
-                join(table.key(), LostRowsSql::quoteIdentifier),
-                join(
+                joinFormatted(table.key(), LostRowsSql::quoteIdentifier),
+                joinFormatted(
                     nonKeyColumns,
                     column -> quoteIdentifier(column) + " = excluded." + quoteIdentifier(column)));
   }
@@ -216,7 +216,7 @@ public final class LostRowsSql {
             Matcher.quoteReplacement(prefix + HexFormat.of().toHexDigits(match.group().charAt(0))));
   }
 
-  private static String join(List<String> names, UnaryOperator<String> format) {
+  private static String joinFormatted(List<String> names, UnaryOperator<String> format) {
     return names.stream().map(format).collect(Collectors.joining(","));
   }
 }

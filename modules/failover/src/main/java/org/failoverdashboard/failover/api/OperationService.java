@@ -37,9 +37,9 @@ public interface OperationService {
 
   /** Returns the violation for a target that is not in the cluster. */
   static Violation unknownTarget(Cluster cluster) {
-    String names = String.join(", ", cluster.nodes().stream().map(Node::name).toList());
+    String nodeNames = String.join(", ", cluster.nodes().stream().map(Node::name).toList());
     return new Violation(
-        "target", "is not a node of " + cluster.name() + "; its nodes are: " + names);
+        "target", "is not a node of " + cluster.name() + "; its nodes are: " + nodeNames);
   }
 
   /**

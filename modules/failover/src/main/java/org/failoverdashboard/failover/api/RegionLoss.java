@@ -16,12 +16,12 @@ public record RegionLoss(String region, long losing, long replaced, List<String>
   }
 
   public static RegionLoss of(String region, List<FailoverPrediction> affectedClusters) {
-    List<FailoverPrediction> losingPrimary =
+    List<FailoverPrediction> primaryLosses =
         affectedClusters.stream().filter(FailoverPrediction::losesPrimary).toList();
     return new RegionLoss(
         region,
-        losingPrimary.size(),
-        losingPrimary.stream().filter(failoverPrediction -> !isStuck(failoverPrediction)).count(),
+        primaryLosses.size(),
+        primaryLosses.stream().filter(failoverPrediction -> !isStuck(failoverPrediction)).count(),
         affectedClusters.stream()
             .filter(RegionLoss::isStuck)
             .map(failoverPrediction -> failoverPrediction.cluster().name())
@@ -39,12 +39,12 @@ public record RegionLoss(String region, long losing, long replaced, List<String>
 
   /** An external manager replaces a failed primary, unless it is paused or unresponsive. */
   private static boolean isManaged(FailoverPrediction failoverPrediction) {
-    List<String> guards =
+    List<String> vetoingGuards =
         failoverPrediction.decision().vetoes().stream().map(GuardVeto::guard).toList();
-    return (guards.contains("managed-elsewhere")
-            || guards.contains("patroni")
-            || guards.contains("cloudnativepg"))
-        && !guards.contains("cloudnativepg-paused")
-        && guards.stream().noneMatch(guard -> guard.startsWith("patroni-"));
+    return (vetoingGuards.contains("managed-elsewhere")
+            || vetoingGuards.contains("patroni")
+            || vetoingGuards.contains("cloudnativepg"))
+        && !vetoingGuards.contains("cloudnativepg-paused")
+        && vetoingGuards.stream().noneMatch(guard -> guard.startsWith("patroni-"));
   }
 }

@@ -27,8 +27,8 @@ public final class DecisionRecordFilter {
   private record Told(
       String rule, Diagnosis.Kind diagnosis, List<String> vetoes, List<String> candidates) {}
 
-  private @Nullable Told last;
-  private long sinceNanos;
+  private @Nullable Told lastRecorded;
+  private long troubleStartNanos;
   private long lastRecordedNanos;
   private int recordedCount;
 
@@ -41,7 +41,7 @@ public final class DecisionRecordFilter {
   public boolean worthRecording(
       DecisionSnapshot snapshot, Decision decision, BooleanSupplier rateLimit) {
     if (!snapshot.circumstances().leading()) {
-      last = null;
+      lastRecorded = null;
       return false;
     }
     Diagnosis.Kind kind = snapshot.diagnosis().kind();
@@ -51,23 +51,23 @@ public final class DecisionRecordFilter {
       return shouldRecordDuringTrouble(summarize(snapshot, decision), snapshot.nowNanos(), permit);
     }
     // An unknown diagnosis is not a recovery.
-    if (kind == Diagnosis.Kind.UNKNOWN || last == null || !rateLimit.getAsBoolean()) {
+    if (kind == Diagnosis.Kind.UNKNOWN || lastRecorded == null || !rateLimit.getAsBoolean()) {
       return false;
     }
-    last = null;
+    lastRecorded = null;
     return true;
   }
 
   private boolean shouldRecordDuringTrouble(Told now, long nowNanos, BooleanSupplier rateLimit) {
-    boolean firstRecord = last == null;
+    boolean firstRecord = lastRecorded == null;
     if ((!firstRecord && !isDue(now, nowNanos)) || !rateLimit.getAsBoolean()) {
       return false;
     }
     if (firstRecord) {
-      sinceNanos = nowNanos;
+      troubleStartNanos = nowNanos;
       recordedCount = 0;
     }
-    last = now;
+    lastRecorded = now;
     lastRecordedNanos = nowNanos;
     recordedCount++;
     return true;
@@ -75,13 +75,13 @@ public final class DecisionRecordFilter {
 
   private boolean isDue(Told now, long nowNanos) {
     long elapsedNanos = nowNanos - lastRecordedNanos;
-    boolean changed = !Objects.equals(now, last);
-    return (changed && recordedCount < MAX_BURST)
-        || elapsedNanos >= (changed ? SECOND_NANOS : recordIntervalNanos(nowNanos));
+    boolean decisionChanged = !Objects.equals(now, lastRecorded);
+    return (decisionChanged && recordedCount < MAX_BURST)
+        || elapsedNanos >= (decisionChanged ? SECOND_NANOS : recordIntervalNanos(nowNanos));
   }
 
   private long recordIntervalNanos(long nowNanos) {
-    long troubleNanos = nowNanos - sinceNanos;
+    long troubleNanos = nowNanos - troubleStartNanos;
     if (troubleNanos < MINUTE_NANOS) {
       return SECOND_NANOS;
     }

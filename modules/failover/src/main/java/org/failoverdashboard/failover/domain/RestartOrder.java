@@ -30,12 +30,12 @@ public final class RestartOrder {
 
   /** Restarts the primary last, as minor upgrades require, unless the limits need it first. */
   public static List<JobStep> inPlace(List<String> standbys, String primary, List<Limit> limits) {
-    List<JobStep> last =
+    List<JobStep> primaryLast =
         Stream.concat(
                 standbys.stream().map(StepAction.RESTART::on),
                 Stream.of(StepAction.RESTART_PRIMARY.on(primary)))
             .toList();
-    return conflict(last, primary, limits).isEmpty() ? last : last.reversed();
+    return conflict(primaryLast, primary, limits).isEmpty() ? primaryLast : primaryLast.reversed();
   }
 
   /**
@@ -53,7 +53,7 @@ public final class RestartOrder {
       } else if (step.action() != StepAction.SWITCHOVER) {
         restartedNodes.add(step.node());
       }
-      Optional<String> conflict = conflictIn(primary, restartedNodes, limits);
+      Optional<String> conflict = findConflict(primary, restartedNodes, limits);
       if (conflict.isPresent()) {
         return conflict;
       }
@@ -61,7 +61,7 @@ public final class RestartOrder {
     return Optional.empty();
   }
 
-  private static Optional<String> conflictIn(
+  private static Optional<String> findConflict(
       String primary, Set<String> restartedNodes, List<Limit> limits) {
     ToLongFunction<Limit> value =
         it -> restartedNodes.contains(it.node()) ? it.next() : it.current();

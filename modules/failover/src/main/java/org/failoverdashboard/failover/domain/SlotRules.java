@@ -124,15 +124,15 @@ public final class SlotRules {
   private static Optional<SlotTask> planAdvance(
       ServerSlotState server, ReplicationSlot slot, Lsn confirmedLsn) {
     Lsn to = confirmedLsn.compareTo(server.replayed()) < 0 ? confirmedLsn : server.replayed();
-    boolean behind = slot.restart() != null && slot.restart().compareTo(to) < 0;
-    return behind ? Optional.of(new Advance(server.node(), slot.name(), to)) : Optional.empty();
+    boolean slotBehind = slot.restart() != null && slot.restart().compareTo(to) < 0;
+    return slotBehind ? Optional.of(new Advance(server.node(), slot.name(), to)) : Optional.empty();
   }
 
   /**
    * Returns the owner's flush position from its active slot on another server (walsender.c, {@code
    * PhysicalConfirmReceivedLocation}). Empty if there is none: the owner may return to this slot.
    */
-  private Optional<Lsn> confirmedElsewhere(ServerSlotState server, ReplicationSlot slot) {
+  private Optional<Lsn> lsnConfirmedElsewhere(ServerSlotState server, ReplicationSlot slot) {
     return servers.stream()
         .filter(other -> !other.node().equals(server.node()))
         .flatMap(other -> other.slot(slot.name()).stream())
@@ -148,17 +148,17 @@ public final class SlotRules {
 
   /** Its owner needs nothing of what it keeps: it streams from another server, or leads. */
   private boolean isAbandoned(ServerSlotState server, ReplicationSlot slot) {
-    Node owner = owner(slot.name());
+    Node owner = findSlotOwner(slot.name());
     boolean ownerIsPrimary = owner != null && owner.id().equals(cluster.primary());
     return !slot.active() && (ownerIsPrimary || streamsElsewhere(server, slot));
   }
 
   private boolean streamsElsewhere(ServerSlotState server, ReplicationSlot slot) {
-    return confirmedElsewhere(server, slot).isPresent();
+    return lsnConfirmedElsewhere(server, slot).isPresent();
   }
 
   private Optional<SlotTask> planLeftoverSlot(ServerSlotState server, ReplicationSlot slot) {
-    Node owner = owner(slot.name());
+    Node owner = findSlotOwner(slot.name());
     if (awaitsOwnSlot(server, slot, owner)) {
       return planAdvance(server, slot, server.flushed());
     }
@@ -173,13 +173,13 @@ public final class SlotRules {
     Optional<SlotTask> advanceTask =
         owner == null
             ? Optional.empty()
-            : confirmedElsewhere(server, slot)
+            : lsnConfirmedElsewhere(server, slot)
                 .flatMap(confirmedLsn -> planAdvance(server, slot, confirmedLsn));
     if (advanceTask.isPresent()) {
       return advanceTask;
     }
-    long limit = cluster.policy().slotLimitBytes();
-    if (limit == 0 || slot.retained() <= limit / 2) {
+    long limitBytes = cluster.policy().slotLimitBytes();
+    if (limitBytes == 0 || slot.retained() <= limitBytes / 2) {
       return blocksVacuum
           ? Optional.of(
               new Warn(server.node(), slot.name(), "it is inactive, and " + BLOCKS_VACUUM_REASON))
@@ -187,9 +187,9 @@ public final class SlotRules {
     }
     String retentionReason =
         "it is inactive and retains %d bytes of WAL; the policy allows %d"
-            .formatted(slot.retained(), limit);
+            .formatted(slot.retained(), limitBytes);
     return Optional.of(
-        owner != null && slot.retained() > limit
+        owner != null && slot.retained() > limitBytes
             ? new Drop(
                 server.node(), slot.name(), retentionReason + impact(server, slot, owner), true)
             : new Warn(server.node(), slot.name(), retentionReason));
@@ -223,16 +223,16 @@ public final class SlotRules {
   }
 
   /** Returns the only node that uses the slot; null if there is none or several. */
-  private @Nullable Node owner(String slot) {
-    List<Node> owners = owners(slot).toList();
+  private @Nullable Node findSlotOwner(String slot) {
+    List<Node> owners = slotOwners(slot).toList();
     return owners.size() == 1 ? owners.getFirst() : null;
   }
 
   private boolean isOwner(Node node, String slot) {
-    return node.equals(owner(slot));
+    return node.equals(findSlotOwner(slot));
   }
 
-  private Stream<Node> owners(String slot) {
+  private Stream<Node> slotOwners(String slot) {
     return cluster.nodes().stream().filter(node -> slot.equals(slotNamesByNode.get(node.id())));
   }
 }

@@ -39,9 +39,9 @@ final class DecisionRecorder {
   /** The burst size and rate limit for the decisions of all clusters together. */
   private static final int MAX_BURST = 1_000;
 
-  private static final double MAX_PER_SECOND = 50;
+  private static final double MAX_RECORDS_PER_SECOND = 50;
 
-  private final Consumer<DomainEvent> listeners;
+  private final Consumer<DomainEvent> eventSink;
   private final TokenBucket fleetRateLimit;
   private final ThreadFactory threads;
   private final Actor instanceActor;
@@ -50,13 +50,13 @@ final class DecisionRecorder {
 
   @Inject
   DecisionRecorder(
-      Consumer<DomainEvent> listeners,
+      Consumer<DomainEvent> eventSink,
       ThreadFactory threads,
       @Setting.Value(Setting.INSTANCE) String instanceName,
       IdGenerator idGenerator,
       Time time) {
-    this.listeners = listeners;
-    this.fleetRateLimit = new TokenBucket(MAX_BURST, MAX_PER_SECOND, time.nanoTime());
+    this.eventSink = eventSink;
+    this.fleetRateLimit = new TokenBucket(MAX_BURST, MAX_RECORDS_PER_SECOND, time.nanoTime());
     this.threads = threads;
     this.instanceActor = Actor.observer(instanceName);
     this.idGenerator = idGenerator;
@@ -77,28 +77,28 @@ final class DecisionRecorder {
   private void recordLater(DecisionSnapshot snapshot, Decision decision) {
     try {
       time.sleep(DELAY_AFTER_FAILOVER);
-      record(snapshot, decision);
+      recordDecision(snapshot, decision);
     } catch (InterruptedException e) {
-      record(snapshot, decision);
+      recordDecision(snapshot, decision);
       Thread.currentThread().interrupt();
     }
   }
 
-  private void record(DecisionSnapshot snapshot, Decision decision) {
-    Duration age = Duration.ofNanos(time.nanoTime() - snapshot.nowNanos());
-    listeners.accept(
+  private void recordDecision(DecisionSnapshot snapshot, Decision decision) {
+    Duration snapshotAge = Duration.ofNanos(time.nanoTime() - snapshot.nowNanos());
+    eventSink.accept(
         new DomainEvent(
             idGenerator.next(),
             DomainEvent.viewStream(snapshot.observations().cluster().name()),
             EVENT_TYPE,
-            time.now().minus(age),
+            time.now().minus(snapshotAge),
             instanceActor,
             null,
             decision.reason(),
-            payload(snapshot, decision)));
+            buildPayload(snapshot, decision)));
   }
 
-  private static Map<String, Object> payload(DecisionSnapshot snapshot, Decision decision) {
+  private static Map<String, Object> buildPayload(DecisionSnapshot snapshot, Decision decision) {
     Map<String, Object> payload = new HashMap<>();
     payload.put("rule", decision.rule());
     payload.put("outcome", decision.outcome().name());

@@ -38,7 +38,7 @@ public final class FailoverLifecycle {
   private final ClientRouter clients;
   private final ConfiguredHooks hooks;
   private final Time time;
-  private final PeriodicTaskRunner renewal;
+  private final PeriodicTaskRunner leaseRenewer;
 
   @Inject
   FailoverLifecycle(
@@ -60,13 +60,13 @@ public final class FailoverLifecycle {
     this.clients = clients;
     this.hooks = hooks;
     this.time = time;
-    this.renewal = runner("renew-lease", this::competeForLease);
+    this.leaseRenewer = createRunner("renew-lease", this::competeForLease);
   }
 
   /** Renews or acquires the leader lease, and never throws. */
   public void renewLease() {
     if (!inventory.isLocalCopy()) {
-      renewal.runOnce();
+      leaseRenewer.runOnce();
     }
   }
 
@@ -90,7 +90,7 @@ public final class FailoverLifecycle {
   /** Gives up leadership for the rest of this run. */
   public void resign() {
     election.resign();
-    renewal.runOnce();
+    leaseRenewer.runOnce();
   }
 
   /** Waits for running failovers, stops the supervisors and releases the leader lease. */
@@ -105,7 +105,7 @@ public final class FailoverLifecycle {
     }
     supervisors.stopAll();
     clients.stop();
-    runner("release-lease", lease::release).runOnce();
+    createRunner("release-lease", lease::release).runOnce();
     // Only now, because an interrupted thread runs no task.
     if (interrupted) {
       Thread.currentThread().interrupt();
@@ -117,18 +117,18 @@ public final class FailoverLifecycle {
    * this renews the lease while a failover or switchover is running.
    */
   private void awaitSupervisors() throws InterruptedException {
-    PeriodicTaskRunner reader = runner("read-failovers", supervisors::readRecords);
-    long start = time.nanoTime();
-    long lastRenewal = start;
-    long now = start;
-    while (!supervisors.haveStopped() && now - start < STOP_TIMEOUT.toNanos()) {
+    PeriodicTaskRunner recordReader = createRunner("read-failovers", supervisors::readRecords);
+    long startNanos = time.nanoTime();
+    long lastRenewal = startNanos;
+    long now = startNanos;
+    while (!supervisors.haveStopped() && now - startNanos < STOP_TIMEOUT.toNanos()) {
       if (!snapshots.isActing()) {
         supervisors.requestStop();
       }
       if (snapshots.isActing() && now - lastRenewal >= LeaderLease.RENEWAL_INTERVAL.toNanos()) {
         lastRenewal = now;
-        renewal.runOnce();
-        reader.runOnce();
+        leaseRenewer.runOnce();
+        recordReader.runOnce();
         supervisors.wakeAll();
       }
       time.sleep(Duration.ofMillis(20));
@@ -147,7 +147,7 @@ public final class FailoverLifecycle {
     }
   }
 
-  private PeriodicTaskRunner runner(String name, PeriodicTask.Action action) {
+  private PeriodicTaskRunner createRunner(String name, PeriodicTask.Action action) {
     return new PeriodicTaskRunner(
         new PeriodicTask(name, LeaderLease.RENEWAL_INTERVAL, action).when(database::migrated),
         time);

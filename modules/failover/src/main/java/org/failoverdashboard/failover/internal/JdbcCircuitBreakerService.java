@@ -35,23 +35,23 @@ final class JdbcCircuitBreakerService implements CircuitBreakerService {
       "select id from storm_brake_release order by released_at desc, id desc limit 1";
 
   private final FailoverCircuitBreaker breaker;
-  private final DataSource database;
+  private final DataSource dataSource;
   private final EventStore events;
   private final LeaderLease lease;
   private final String instanceName;
   private boolean initialized;
-  private @Nullable UUID lastReadId;
+  private @Nullable UUID lastReadReleaseId;
   private @Nullable UUID lastLocalReleaseId;
 
   @Inject
   JdbcCircuitBreakerService(
       FailoverCircuitBreaker breaker,
-      DataSource database,
+      DataSource dataSource,
       EventStore events,
       LeaderLease lease,
       @Setting.Value(Setting.INSTANCE) String instanceName) {
     this.breaker = breaker;
-    this.database = database;
+    this.dataSource = dataSource;
     this.events = events;
     this.lease = lease;
     this.instanceName = instanceName;
@@ -79,7 +79,7 @@ final class JdbcCircuitBreakerService implements CircuitBreakerService {
     recordLocalRelease(event.id());
     SqlErrors.unchecked(() ->
         Transactions.call(
-            database,
+            dataSource,
             connection -> {
               Sql.update(
                   connection, INSERT_SQL, event.id(), actor.kind(), actor.name(), validatedReason);
@@ -96,14 +96,14 @@ final class JdbcCircuitBreakerService implements CircuitBreakerService {
    */
   void pollReleases() throws SQLException {
     UUID latestId = findLatestReleaseId();
-    if (isNew(latestId)) {
+    if (isNewRelease(latestId)) {
       breaker.reset();
     }
   }
 
   /** Null before the first. */
   @Nullable UUID findLatestReleaseId() throws SQLException {
-    try (Connection connection = database.getConnection()) {
+    try (Connection connection = dataSource.getConnection()) {
       return Sql.first(connection, LATEST_RELEASE_SQL, row -> row.getObject(1, UUID.class));
     }
   }
@@ -113,12 +113,12 @@ final class JdbcCircuitBreakerService implements CircuitBreakerService {
   }
 
   /** Ignores this instance's own release, which was already applied. */
-  private synchronized boolean isNew(@Nullable UUID latestId) {
+  private synchronized boolean isNewRelease(@Nullable UUID latestId) {
     boolean alreadyApplied =
-        Objects.equals(latestId, lastReadId) || Objects.equals(latestId, lastLocalReleaseId);
-    boolean isNew = initialized && latestId != null && !alreadyApplied;
+        Objects.equals(latestId, lastReadReleaseId) || Objects.equals(latestId, lastLocalReleaseId);
+    boolean newRelease = initialized && latestId != null && !alreadyApplied;
     initialized = true;
-    lastReadId = latestId;
-    return isNew;
+    lastReadReleaseId = latestId;
+    return newRelease;
   }
 }

@@ -95,10 +95,10 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
         inventory.clusters().stream().map(Cluster::id).collect(toSet());
     for (ClusterId clusterId : List.copyOf(running.keySet())) {
       if (!desiredClusters.contains(clusterId)) {
-        stop(clusterId);
+        stopSupervisor(clusterId);
       }
     }
-    desiredClusters.forEach(cluster -> running.computeIfAbsent(cluster, this::start));
+    desiredClusters.forEach(cluster -> running.computeIfAbsent(cluster, this::startSupervisor));
   }
 
   /** Passes an observation to its supervisor without blocking. */
@@ -163,9 +163,9 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
 
   /** Warms up the failover code. A few clusters per call are enough for that. */
   void warmUp() {
-    List<ClusterId> batch =
+    List<ClusterId> warmUpBatch =
         warmUpBatcher.next(running.keySet()).stream().limit(MAX_WARM_UPS_PER_CALL).toList();
-    for (ClusterId cluster : batch) {
+    for (ClusterId cluster : warmUpBatch) {
       Running supervised = running.get(cluster);
       if (supervised != null) {
         runUntilInterrupted(supervised.supervisor()::warmUp);
@@ -175,9 +175,9 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
 
   /** Runs a failover's statements on the control database as a dry run. */
   void dryRunRecords() {
-    String before = failoverBlocker;
+    String previousBlocker = failoverBlocker;
     failoverBlocker = findFailoverBlocker();
-    if (failoverBlocker != null && !failoverBlocker.equals(before)) {
+    if (failoverBlocker != null && !failoverBlocker.equals(previousBlocker)) {
       LOG.log(
           Level.WARNING,
           "Failover is not possible, because it could not be recorded: {0}",
@@ -217,7 +217,7 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
   }
 
   synchronized void stopAll() {
-    List.copyOf(running.keySet()).forEach(this::stop);
+    List.copyOf(running.keySet()).forEach(this::stopSupervisor);
   }
 
   List<LoopProgress> progress() {
@@ -226,17 +226,17 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
         .toList();
   }
 
-  private Running start(ClusterId cluster) {
-    AtomicLong rounds = new AtomicLong();
+  private Running startSupervisor(ClusterId cluster) {
+    AtomicLong roundCount = new AtomicLong();
     ClusterSupervisor supervisor =
-        supervisors.create(cluster, new SemaphoreSignal(new Semaphore(0), rounds));
+        supervisors.create(cluster, new SemaphoreSignal(new Semaphore(0), roundCount));
     Consumer<RuntimeException> failures =
         error ->
             LOG.log(Level.ERROR, "The failover decision for cluster " + cluster + " failed", error);
     Thread thread = threads.newThread(() -> runUntilInterrupted(() -> supervisor.run(failures)));
     thread.setName("supervise-" + cluster);
     thread.start();
-    return new Running(supervisor, thread, rounds);
+    return new Running(supervisor, thread, roundCount);
   }
 
   @FunctionalInterface
@@ -252,7 +252,7 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
     }
   }
 
-  private void stop(ClusterId cluster) {
+  private void stopSupervisor(ClusterId cluster) {
     Running supervised = running.remove(cluster);
     if (supervised != null) {
       supervised.thread().interrupt();

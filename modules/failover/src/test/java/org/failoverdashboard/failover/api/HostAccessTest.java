@@ -14,13 +14,13 @@ class HostAccessTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "-oProxyCommand=id", "a b", "a\n", "$(id)"})
-  void rejectsUsersThatCouldBecomeOptions(String user) {
+  void rejectsUserNamesThatLookLikeSshOptions(String user) {
     assertThatThrownBy(() -> HostAccess.of(user, 22, List.of(HOST_KEY)))
         .isInstanceOf(InvalidInputException.class);
   }
 
   @Test
-  void acceptsExactlyOneKeyInEachEntry() {
+  void requiresExactlyOneHostKeyPerEntry() {
     assertThat(HostAccess.of("postgres", 22, List.of(HOST_KEY)).hostKeys())
         .containsExactly(HOST_KEY);
     assertThatThrownBy(() -> HostAccess.of("postgres", 22, List.of(HOST_KEY + "\n* " + HOST_KEY)))

@@ -45,12 +45,12 @@ class LoadBalancerPollsTest {
   }
 
   @Test
-  void reportsEachLoadBalancerSeparately() {
+  void reportsMissingPollsPerLoadBalancer() {
     assertThat(missingPollsAfter(5, "Xa", "Xb", "Ya", "Yb", "Yc")).containsExactly("Xc");
   }
 
   @Test
-  void reportsARemovedNodeUntilItIsPolledAgain() {
+  void reportsUnpolledNodeUntilItIsPolledAgain() {
     assertThat(missingPollsAfter(5, "Xa", "Xb", "Xc")).isEmpty();
     assertThat(missingPollsAfter(6, "Xa", "Xb")).containsExactly("Xc");
     assertThat(missingPollsAfter(1, "Xa", "Xb", "Xc")).isEmpty();
@@ -64,7 +64,7 @@ class LoadBalancerPollsTest {
   }
 
   @Test
-  void combinesClientsThatPollOneNodeEach() {
+  void clientsPollingOneNodeEachCountAsOneLoadBalancer() {
     assertThat(missingPollsAfter(5, "Xa", "Yb", "Zc")).isEmpty();
   }
 }

@@ -30,7 +30,7 @@ class DecisionRecordFilterTest {
   }
 
   @Test
-  void recordsChangesAtOnceAndRepeatsOncePerSecond() {
+  void recordsChangedDecisionsImmediatelyAndRepeatsOncePerSecond() {
     assertThat(isRecorded(Kind.PRIMARY_SUSPECTED, 0)).isTrue();
     assertThat(isRecorded(Kind.PRIMARY_SUSPECTED, 100)).isFalse();
     assertThat(isRecorded(Kind.PRIMARY_UNREACHABLE, 200)).isTrue();
@@ -39,7 +39,7 @@ class DecisionRecordFilterTest {
   }
 
   @Test
-  void recordsALastingFailureLessOften() {
+  void recordsLongLastingFailureAboutOncePerMinute() {
     int first = countRecorded(0, 60_000);
     int firstHourCount = countRecorded(60_000, 3_600_000);
     int secondHourCount = countRecorded(3_600_000, 7_200_000);
@@ -83,7 +83,7 @@ class DecisionRecordFilterTest {
   }
 
   @Test
-  void failoverBypassesTheRateLimit() {
+  void failoverDecisionIsRecordedDespiteRateLimit() {
     rateLimitAllows = false;
     DecisionSnapshot deadSnapshot = snapshot(Kind.PRIMARY_DEAD, 0, true);
     Decision refusal = deadSnapshot.decide();

@@ -15,7 +15,7 @@ class RestartOrderTest {
       RestartOrder.withSwitchover(STANDBYS, "a", "b");
 
   @Test
-  void raisedLimitRestartsStandbysFirst() {
+  void raisingParameterLimitRestartsStandbysFirst() {
     List<Limit> raisedLimits = limitsChangedFrom100("max_connections", 200, 200, 200);
 
     assertThat(RestartOrder.conflict(ROLLING_STEPS, "a", raisedLimits)).isEmpty();
@@ -25,7 +25,7 @@ class RestartOrderTest {
   }
 
   @Test
-  void loweredLimitNeedsThePrimaryFirst() {
+  void loweringParameterLimitRequiresRestartingPrimaryFirst() {
     List<Limit> loweredLimits = limitsChangedFrom100("max_connections", 50, 50, 50);
     List<JobStep> steps = RestartOrder.inPlace(STANDBYS, "a", loweredLimits);
 
@@ -36,7 +36,7 @@ class RestartOrderTest {
   }
 
   @Test
-  void formerPrimaryMustMatchItsSuccessor() {
+  void formerPrimaryWithLowerLimitThanNewPrimaryIsConflict() {
     assertThat(
             RestartOrder.conflict(
                     ROLLING_STEPS, "a", limitsChangedFrom100("max_connections", 100, 200, 200))

@@ -22,7 +22,7 @@ class ScheduleDecisionTest {
     "OVER,  no room,         , 0, false, its window has ended: no room",
     "OVER,  no room, ann left, 0, false, its window has ended: ann left",
   })
-  void submitsWithinTheWindowAndCancelsAfterIt(
+  void submitsSwitchoverWithinWindowAndCancelsItAfterwards(
       Window window,
       @Nullable String obstacle,
       @Nullable String denialReason,

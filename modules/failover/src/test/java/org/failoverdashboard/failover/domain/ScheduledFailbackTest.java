@@ -34,7 +34,7 @@ class ScheduledFailbackTest {
   private long healthyDuration = LONG;
 
   @Test
-  void schedulesForTheNextWindow() {
+  void schedulesFailbackForNextWindow() {
     ScheduledFailback failback = failbackAt(EVENING).orElseThrow();
 
     assertThat(failback.request().target()).isEqualTo("home");
@@ -48,7 +48,7 @@ class ScheduledFailbackTest {
   }
 
   @Test
-  void usesTheRestOfAnOpenWindowWithTheSameKey() {
+  void schedulesFailbackInRemainderOfOpenWindowWithSameKey() {
     ScheduledFailback failback = failbackAt(Instant.parse("2026-12-22T03:00:00Z")).orElseThrow();
 
     assertThat(ScheduledFailback.wants(cluster(), failback.request().target())).isTrue();
@@ -61,21 +61,21 @@ class ScheduledFailbackTest {
   }
 
   @Test
-  void skipsARecentlyRecoveredRegion() {
+  void schedulesNoFailbackToRecentlyRecoveredRegion() {
     healthyDuration = Duration.ofMinutes(9).toNanos();
 
     assertThat(failbackAt(EVENING)).isEmpty();
   }
 
   @Test
-  void usesTheNextRegionWhenThePreferredOneIsClosed() {
+  void failsBackToNextRegionWhenPreferredRegionIsClosed() {
     closedRegions = Set.of("eu");
 
     assertThat(failbackAt(EVENING).orElseThrow().request().target()).isEqualTo("near");
   }
 
   @Test
-  void schedulesNothingWithoutABetterRegion() {
+  void schedulesNoFailbackWithoutMorePreferredRegion() {
     primary = homeNode;
     assertThat(failbackAt(EVENING)).isEmpty();
 

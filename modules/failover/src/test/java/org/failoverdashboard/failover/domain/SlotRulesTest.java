@@ -111,7 +111,7 @@ class SlotRulesTest {
   }
 
   @Test
-  void ownerStreamingElsewhereNeedsNoBaseBackup() {
+  void invalidatedSlotRequiresNoBaseBackupIfOwnerStreamsElsewhere() {
     setUpCascade();
     unresponsiveNodes.add("gamma");
     setSlots(
@@ -150,7 +150,7 @@ class SlotRulesTest {
   }
 
   @Test
-  void warnsThenDropsADeadNodesSlotAtTheLimit() {
+  void warnsThenDropsDeadNodesSlotAtRetentionLimit() {
     setUpAllSlots();
     unresponsiveNodes.add("gamma");
     setSlots(
@@ -202,7 +202,7 @@ class SlotRulesTest {
 
   /** Its logical subscribers would get nothing any more. */
   @Test
-  void advancesItsOwnSlotWhenSubscribersWaitForIt() {
+  void advancesPrimarysOwnSlotWhenSubscribersWaitForIt() {
     setUpAllSlots();
     slotNames.put(alpha.id(), "alpha");
     awaitedNames = Set.of("alpha", "beta", "gamma");
@@ -216,7 +216,7 @@ class SlotRulesTest {
   }
 
   @Test
-  void skipsNonPromotableAndMaintenanceNodes() {
+  void dropsSlotsOnNonPromotableNodeUnlessInMaintenance() {
     setUpAllSlots();
     gamma = node("gamma", 3, Promotion.NEVER, false);
     assertThat(tasks()).containsExactly(new Drop(gamma, "beta", "gamma will not be the primary"));
@@ -227,7 +227,7 @@ class SlotRulesTest {
 
   /** It finds its WAL there when its link is back. */
   @Test
-  void relayKeepsTheSlotOfItsDownstream() {
+  void upstreamStandbyKeepsSlotOfItsCascadingStandby() {
     setUpCascade();
     beta = node("beta", 2, Promotion.NEVER, false);
     setSlots("beta", new ReplicationSlot("gamma", false, new Lsn(75), 0, false, false));
@@ -343,7 +343,7 @@ class SlotRulesTest {
   }
 
   @Test
-  void doesNothingWithoutAWritablePrimary() {
+  void plansNoSlotTasksWithoutWritablePrimary() {
     primaryWritable = false;
     assertThat(tasks()).isEmpty();
 

@@ -45,7 +45,7 @@ class CircuitBreakerReleaseIT extends LeaderClusterFixture {
   }
 
   @Test
-  void releaseAppliesOnceOnOtherInstances() throws SQLException {
+  void otherInstancesApplyABreakerReleaseOnce() throws SQLException {
     MassFailureDetector localDetector = trippedDetector();
     MassFailureDetector remoteDetector = trippedDetector();
     JdbcCircuitBreakerService localService = circuitBreakerService("here", localDetector);

@@ -22,7 +22,7 @@ class DrillMarkerTest {
   private final List<DomainEvent> events = new ArrayList<>();
 
   @Test
-  void marksASimulatedPrimaryFailure() {
+  void marksIncidentCausedBySimulatedPrimaryFailure() {
     emitEvent("incident.suspected", outageOf("orders", "orders-eu", true));
 
     assertThat(events.getFirst().payload()).containsEntry("kind", "DRILL");
@@ -51,7 +51,7 @@ class DrillMarkerTest {
   }
 
   @Test
-  void marksOnlyTheFirstEvent() {
+  void marksOnlyFirstIncidentEventAsSimulated() {
     assertUnmarked("incident.confirmed", outageOf("orders", "orders-eu", true));
   }
 

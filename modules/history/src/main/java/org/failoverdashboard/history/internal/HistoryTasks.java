@@ -32,7 +32,7 @@ class HistoryTasks {
   private final NodeSampler sampler = new NodeSampler();
 
   @Inject private LiveClusterViews live;
-  @Inject private MonitoringService monitors;
+  @Inject private MonitoringService monitoring;
   @Inject private ClusterViewRecorder views;
   @Inject private SampleQueue queue;
   @Inject private SampleMaintenance maintenance;
@@ -45,11 +45,11 @@ class HistoryTasks {
   @Inject private Event<DomainEvent> events;
   @Inject private Time time;
 
-  private boolean partitioned;
+  private boolean partitionsCreated;
 
   @Produces
   List<PeriodicTask> tasks() {
-    Duration second = Duration.ofSeconds(1);
+    Duration oneSecond = Duration.ofSeconds(1);
     // Partitions are created days ahead, so these steps may fail for days.
     List<Step> retentionSteps =
         List.of(
@@ -58,34 +58,34 @@ class HistoryTasks {
             new Step("drop-expired-samples", maintenance::dropExpired),
             new Step("delete-expired-events", retention::purge));
     return List.of(
-        new PeriodicTask("sample-nodes", second, this::sample),
-        new PeriodicTask("check-read-replica", second, replica::check),
-        new PeriodicTask("check-protection", second, this::checkProtection)
+        new PeriodicTask("sample-nodes", oneSecond, this::sampleNodes),
+        new PeriodicTask("check-read-replica", oneSecond, replica::check),
+        new PeriodicTask("check-protection", oneSecond, this::checkProtection)
             .when(database::migrated),
-        new PeriodicTask("roll-up-samples", Duration.ofSeconds(10), this::rollUp)
+        new PeriodicTask("roll-up-samples", Duration.ofSeconds(10), this::rollUpSamples)
             .when(database::migrated),
         new PeriodicTask("retain-history", Duration.ofMinutes(5), retentionSteps)
             .when(database::migrated));
   }
 
-  private void sample() {
+  private void sampleNodes() {
     long nanos = time.nanoTime();
     queue.offer(
         sampler.take(
-            live.clusters(), cluster -> monitors.commitTime(cluster, nanos), time.now(), nanos));
+            live.clusters(), cluster -> monitoring.commitTime(cluster, nanos), time.now(), nanos));
     views.catchUp();
   }
 
   private void checkProtection() throws SQLException {
     if (instances.all().stream().anyMatch(instance -> instance.here() && instance.leads())) {
-      protection.check(Actor.observer(monitors.instanceName()), events::fire);
+      protection.check(Actor.observer(monitoring.instanceName()), events::fire);
     }
   }
 
-  private void rollUp() throws SQLException {
-    if (!partitioned) {
+  private void rollUpSamples() throws SQLException {
+    if (!partitionsCreated) {
       maintenance.createUpcomingPartitions();
-      partitioned = true;
+      partitionsCreated = true;
     }
     maintenance.rollUp();
   }

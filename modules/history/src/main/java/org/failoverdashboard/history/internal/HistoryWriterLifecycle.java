@@ -48,8 +48,8 @@ public class HistoryWriterLifecycle {
 
   @PostConstruct
   void start() {
-    for (Runnable task : List.of(writer, samples)) {
-      Thread thread = threads.newThread(task);
+    for (Runnable writerTask : List.of(writer, samples)) {
+      Thread thread = threads.newThread(writerTask);
       thread.start();
       writerThreads.add(thread);
     }

@@ -93,7 +93,7 @@ class AppendOnlyIT extends StoredHistory {
   }
 
   @Test
-  void triggerAlsoRejectsReplicaRoleSession() throws SQLException {
+  void appendOnlyTriggerRejectsChangesFromReplicaRoleSession() throws SQLException {
     assertThatThrownBy(() ->
             controlDatabase.execute("set session_replication_role = replica", "delete from event"))
         .hasMessageContaining("append-only");

@@ -40,7 +40,7 @@ class ChainWalkIT extends StoredHistory {
   }
 
   @Test
-  void emptyHistoryVerifies() throws SQLException {
+  void emptyHistoryPassesVerification() throws SQLException {
     controlDatabase.clearHistory();
 
     assertThat(verifyChains().intact()).isTrue();
@@ -86,7 +86,7 @@ class ChainWalkIT extends StoredHistory {
   }
 
   @Test
-  void checkpointSurvivesRoundTrip() throws SQLException {
+  void checkpointIsUnchangedByFormattingAndParsing() throws SQLException {
     HashChainCheckpoint checkpoint = verifyChains().ends();
 
     assertThat(HashChainCheckpoint.parse(checkpoint.toString())).contains(checkpoint);

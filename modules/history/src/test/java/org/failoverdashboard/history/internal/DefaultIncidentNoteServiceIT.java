@@ -43,7 +43,7 @@ class DefaultIncidentNoteServiceIT extends StoredHistory {
   private final TestEvents events = new TestEvents();
 
   @Test
-  void concurrentWriteConflictsAndAppendsNothing() throws SQLException {
+  void concurrentNoteWriteFailsWithConflictAndAppendsNothing() throws SQLException {
     appender.append(events.numberedEvent(1), 0);
     assertThat(appender.version("system")).isEqualTo(1);
 
@@ -80,7 +80,7 @@ class DefaultIncidentNoteServiceIT extends StoredHistory {
   }
 
   @Test
-  void oldIncidentOfDeletedClusterStaysLiveAcrossRestartsUntilReviewed() throws Exception {
+  void deletedClusterIncidentStaysOpenAcrossRestartsUntilReviewed() throws Exception {
     UUID id = events.nextId();
     append(
         events.phaseEvent(id, IncidentPhase.SUSPECTED, 0, Map.of()),

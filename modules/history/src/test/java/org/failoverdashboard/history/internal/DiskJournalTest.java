@@ -90,7 +90,7 @@ class DiskJournalTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 5, 9})
-  void movesDamagedRecordAndTailToSeparateFile(int damagedOffset) throws IOException {
+  void movesDamagedRecordAndLaterRecordsToSeparateFile(int damagedOffset) throws IOException {
     try (DiskJournal journal = open(LARGE_CAPACITY)) {
       append(journal, "first", "second");
     }

@@ -48,7 +48,7 @@ class EventQueueTest {
   }
 
   @Test
-  void takeReturnsAtMostLimit() throws InterruptedException {
+  void takeReturnsAtMostRequestedNumberOfEvents() throws InterruptedException {
     IntStream.range(0, 3).mapToObj(events::numberedEvent).forEach(queue::offer);
 
     assertThat(queue.take(2, NO_WAIT)).hasSize(2);
@@ -57,7 +57,7 @@ class EventQueueTest {
   }
 
   @Test
-  void takenEventsOccupyCapacityUntilDone() throws InterruptedException {
+  void takenEventsOccupyCapacityUntilMarkedDone() throws InterruptedException {
     IntStream.range(0, 3).mapToObj(events::numberedEvent).forEach(queue::offer);
     queue.take(3, NO_WAIT);
     queue.offer(events.numberedEvent(3));
@@ -85,7 +85,7 @@ class EventQueueTest {
   }
 
   @Test
-  void gathersEventsArrivingWithinBatchDelay() throws Exception {
+  void batchesEventsArrivingWithinBatchDelay() throws Exception {
     queue.offer(events.numberedEvent(0));
     FutureTask<List<DomainEvent>> batchTask =
         new FutureTask<>(() -> queue.gather(10, NO_WAIT, Duration.ofHours(1)));
@@ -102,7 +102,7 @@ class EventQueueTest {
   }
 
   @Test
-  void stopsGatheringWhenCallerAwaitsFlush() throws Exception {
+  void endsBatchEarlyWhenCallerAwaitsFlush() throws Exception {
     queue.offer(events.numberedEvent(0));
     CompletableFuture<List<DomainEvent>> batchFuture = gatherAsync(10, Duration.ofHours(1));
     CompletableFuture<Boolean> waiter =
@@ -114,7 +114,7 @@ class EventQueueTest {
   }
 
   @Test
-  void stopsGatheringWhenBatchIsFull() throws Exception {
+  void returnsBatchImmediatelyWhenFull() throws Exception {
     queue.offer(events.numberedEvent(0));
     queue.offer(events.numberedEvent(1));
 

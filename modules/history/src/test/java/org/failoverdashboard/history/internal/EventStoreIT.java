@@ -29,7 +29,7 @@ class EventStoreIT extends StoredHistory {
   private final TestEvents events = new TestEvents();
 
   @Test
-  void eventSurvivesRoundTrip() throws SQLException {
+  void storedEventIsReadBackUnchanged() throws SQLException {
     EventContent content =
         EventContent.of(
             events.phaseEvent(

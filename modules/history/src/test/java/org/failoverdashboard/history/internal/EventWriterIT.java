@@ -31,7 +31,7 @@ class EventWriterIT extends StoredHistory {
   private final TestEvents events = new TestEvents();
 
   @Test
-  void eventIsCachedImmediatelyAndPositionedAfterWrite() throws Exception {
+  void eventIsCachedImmediatelyAndGetsItsPositionOnceStored() throws Exception {
     try (TestObserver instance = new TestObserver(controlDatabase, QUEUE_CAPACITY)) {
       DomainEvent event = events.numberedEvent(1);
       instance.record(event);
@@ -67,7 +67,7 @@ class EventWriterIT extends StoredHistory {
   }
 
   @Test
-  void losesAndCountsOnlyEventsBeyondCapacity() throws Exception {
+  void dropsAndCountsOnlyEventsBeyondQueueCapacity() throws Exception {
     int capacity = 10;
     try (TestObserver instance = new TestObserver(controlDatabase, capacity)) {
       instance.awaitWritten();
@@ -178,7 +178,8 @@ class EventWriterIT extends StoredHistory {
   }
 
   @Test
-  void journaledEventsSurviveCrashAndAreWrittenOnceFirst(@TempDir Path directory) throws Exception {
+  void journaledEventsAreStoredOnceBeforeNewEventsAfterCrash(@TempDir Path directory)
+      throws Exception {
     Path savedDirectory = directory.resolve("kept");
     EventJournal journal = EventJournal.in(savedDirectory, 1_000_000);
     TestObserver killedInstance = new TestObserver(controlDatabase, QUEUE_CAPACITY, journal);
@@ -206,7 +207,7 @@ class EventWriterIT extends StoredHistory {
   }
 
   @Test
-  void journalReplayedTwiceIsWrittenOnce(@TempDir Path directory) throws Exception {
+  void replayingJournalTwiceStoresEachEventOnce(@TempDir Path directory) throws Exception {
     Path journalFile = directory.resolve("events.journal");
     EventJournal journal = EventJournal.in(directory, 1_000_000);
     journal.append(
@@ -227,7 +228,7 @@ class EventWriterIT extends StoredHistory {
   }
 
   @Test
-  void countsEventsBeyondJournalAndQueueCapacity(@TempDir Path directory) throws Exception {
+  void countsEventsLostWhenJournalAndQueueAreFull(@TempDir Path directory) throws Exception {
     int capacity = 10;
     EventJournal journal = EventJournal.in(directory, 4_000);
     try (TestObserver instance = new TestObserver(controlDatabase, capacity, journal)) {

@@ -109,7 +109,7 @@ class JdbcAuditLogIT extends StoredHistory {
         "---",
         "a & !b |"
       })
-  void searchesWordsByActorWithAnyName(String name) throws SQLException {
+  void textSearchFiltersByActorWithAnyName(String name) throws SQLException {
     append(
         auditEvent(10, new Actor("person", name), "system", "test.said", "a fibre again", Map.of()),
         auditEvent(11, ANN, "system", "test.said", name + " cut a fibre", Map.of()),
@@ -210,7 +210,7 @@ class JdbcAuditLogIT extends StoredHistory {
 
   /** The newest 2,500 hold the common one of both words alone, so the rare one is asked for. */
   @Test
-  void findsTwoWordsAcrossMonthsNewestFirst() throws SQLException {
+  void twoWordSearchFindsEventsAcrossMonthsNewestFirst() throws SQLException {
     int tenDaysInSeconds = 864_000;
     append(
         IntStream.range(1, 41)

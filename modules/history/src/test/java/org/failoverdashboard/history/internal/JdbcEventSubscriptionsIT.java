@@ -58,7 +58,7 @@ class JdbcEventSubscriptionsIT extends StoredHistory {
   }
 
   @Test
-  void onlyOneInstanceDeliversAtOnce() throws SQLException {
+  void onlyOneInstanceDeliversEventsAtATime() throws SQLException {
     append(3, 1);
 
     newSubscriptions()

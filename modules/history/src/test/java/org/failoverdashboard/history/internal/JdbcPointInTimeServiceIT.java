@@ -116,7 +116,7 @@ class JdbcPointInTimeServiceIT extends StoredHistory {
   }
 
   @Test
-  void findsWholeFleetWithoutScanningOtherEvents() throws InterruptedException {
+  void readsStateOfAllClustersWithoutScanningUnrelatedEvents() throws InterruptedException {
     recordView(0, "here", TestViews.healthyView());
     recordView(1, "there", TestViews.deadPrimaryView());
     recordView(

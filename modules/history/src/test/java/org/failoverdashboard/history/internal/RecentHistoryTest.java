@@ -47,7 +47,7 @@ class RecentHistoryTest {
   }
 
   @Test
-  void writtenEventGetsPositionAndKeepsOrder() {
+  void persistedEventGetsPositionAndKeepsItsOrder() {
     DomainEvent first = events.numberedEvent(1);
     DomainEvent second = events.numberedEvent(2);
     add(first);

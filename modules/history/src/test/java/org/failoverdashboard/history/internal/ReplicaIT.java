@@ -103,7 +103,7 @@ class ReplicaIT {
   }
 
   @Test
-  void replicaBecomesStaleWithoutChecks() throws Exception {
+  void replicaCountsAsStaleWhenLagChecksStop() throws Exception {
     awaitReplica();
 
     TestObserver.await(() -> !currentReadSource().replica());
@@ -157,7 +157,7 @@ class ReplicaIT {
   }
 
   @Test
-  void reportsNoSourceWithoutConfiguredReplica() {
+  void reportsNoReadSourceWithoutConfiguredReplica() {
     source = new ReplicaRoutingDataSource(controlDatabase.dataSource(), null, MAX_LAG, TIME);
     source.check();
 

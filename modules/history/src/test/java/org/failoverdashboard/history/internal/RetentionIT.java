@@ -110,7 +110,7 @@ class RetentionIT extends StoredHistory {
   }
 
   @Test
-  void skipsCheckpointOlderThanPurgedEvents() throws SQLException {
+  void verificationSkipsCheckpointOlderThanPurgedEvents() throws SQLException {
     appendNumbered(ORDERS_STREAM, 4, 800);
     HashChainReport before = verify(null);
     appendNumbered(ORDERS_STREAM, 4, 790);
@@ -212,7 +212,7 @@ class RetentionIT extends StoredHistory {
 
   /** Whoever told it is gone, or the control database was restored to a moment before its end. */
   @Test
-  void abandonedIncidentEndsWhenClusterWasHealthyAgain() throws SQLException {
+  void abandonedIncidentEndsAtTheTimeTheClusterRecovered() throws SQLException {
     JdbcEventStore eventStore =
         new JdbcEventStore(controlDatabase.dataSource(), "here", idGenerator, TIME);
     appendView(4, "there", TestViews.healthyView());
@@ -237,7 +237,7 @@ class RetentionIT extends StoredHistory {
 
   /** As in a backup that was taken in the middle of it; its old primary is in no inventory. */
   @Test
-  void abortedFailoverIncidentEndsWhenClusterWasHealthy() throws SQLException {
+  void abortedFailoverIncidentEndsAtTheTimeTheClusterRecovered() throws SQLException {
     JdbcEventStore eventStore =
         new JdbcEventStore(controlDatabase.dataSource(), "here", idGenerator, TIME);
     UUID incident = begin(3);
@@ -296,7 +296,7 @@ class RetentionIT extends StoredHistory {
   }
 
   @Test
-  void keepsLastViewBeforeCutoff() throws SQLException {
+  void purgeKeepsLastClusterViewBeforeCutoff() throws SQLException {
     appendView(900, "here", TestViews.deadPrimaryView());
     appendView(800, "here", TestViews.healthyView());
     appendNumbered(ORDERS_STREAM, 1, 0);
@@ -311,7 +311,7 @@ class RetentionIT extends StoredHistory {
   }
 
   @Test
-  void keepsMonitoringInstanceViewDespiteLaterViewFromAnother() throws SQLException {
+  void purgeKeepsMonitoringInstanceViewDespiteNewerViewFromAnotherInstance() throws SQLException {
     appendView(900, "here", TestViews.healthyView());
     appendView(850, "gone", TestViews.healthyView());
     appendView(800, "there", TestViews.deadPrimaryView());

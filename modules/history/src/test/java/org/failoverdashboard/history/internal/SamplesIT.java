@@ -90,7 +90,7 @@ class SamplesIT {
   }
 
   @Test
-  void samplesSurviveRoundTrip() throws SQLException {
+  void storedSamplesAreReadBackUnchanged() throws SQLException {
     store.append(
         List.of(
             new NodeSample(NODE, hour, true, 5_000_000_001L, 1.5, 20.25, 1e9),
@@ -113,7 +113,7 @@ class SamplesIT {
   }
 
   @Test
-  void everyResolutionHasTheStagesOfTheHighestLag() throws SQLException {
+  void everyResolutionKeepsLagBreakdownOfHighestLagSample() throws SQLException {
     LagStages peakStages = new LagStages(1, 20, 300, 6L << 30);
     store.append(
         List.of(
@@ -139,7 +139,7 @@ class SamplesIT {
   }
 
   @Test
-  void samplesWithoutStagesKeepTheirTotalLag() throws SQLException {
+  void samplesWithoutLagBreakdownKeepTheirTotalLag() throws SQLException {
     store.appendAgain(List.of(new NodeSample(NODE, hour, true, 5L, 1.0, 1.0, null)));
     maintenance.rollUp();
 
@@ -202,7 +202,7 @@ class SamplesIT {
   }
 
   @Test
-  void keepsSpikeAtAnyPointCount() throws SQLException {
+  void chartKeepsSpikeAtAnyPointCount() throws SQLException {
     storeSamplesWithSpike(Duration.ofMinutes(90));
     maintenance.rollUp();
 
@@ -273,7 +273,7 @@ class SamplesIT {
 
   /** As a report of an incident asks that is older than minutes are kept. */
   @Test
-  void shortOldChartUsesHourlyRollup() throws SQLException {
+  void chartOfShortRangeInDistantPastUsesHourlyRollup() throws SQLException {
     storeSamplesWithSpike(Duration.ofMinutes(60));
     maintenance.rollUp();
     controlDatabase.execute("truncate sample, sample_minute");
@@ -322,7 +322,7 @@ class SamplesIT {
   }
 
   @Test
-  void rollupsAreExact() throws SQLException {
+  void rollupsMatchTheRawSamples() throws SQLException {
     storeSamplesWithSpike(Duration.ofMinutes(60));
     maintenance.rollUp();
 
@@ -434,7 +434,7 @@ class SamplesIT {
   }
 
   @Test
-  void keepsAndChartsOnlySamplesWithLongerPolicyRetention() throws SQLException {
+  void keepsOldSamplesOnlyWherePolicyExtendsRetention() throws SQLException {
     Instant expiredTime = TIME.now().minus(Duration.ofDays(9)).truncatedTo(ChronoUnit.HOURS);
     store.appendAgain(
         List.of(

@@ -41,11 +41,11 @@ public final class LabClient {
   }
 
   public LabStatus status() {
-    String body = send("GET", "/status");
+    String responseBody = send("GET", "/status");
     try {
-      return JSON.readValue(body, LabStatus.class);
+      return JSON.readValue(responseBody, LabStatus.class);
     } catch (IOException e) {
-      throw new LabException("Cannot parse the lab's response: " + body, e);
+      throw new LabException("Cannot parse the lab's response: " + responseBody, e);
     }
   }
 

@@ -22,36 +22,36 @@ record LabCommands(Lab lab, LabSimulations simulations) {
   Optional<String> run(String command, Map<String, String> arguments) {
     Parameters parameters = new Parameters(arguments);
     return switch (command) {
-      case "kill" -> Optional.of(kill(parameters));
-      case "stop" -> Optional.of(stop(parameters));
-      case "start" -> Optional.of(start(parameters));
-      case "pause" -> Optional.of(pause(parameters));
-      case "resume" -> Optional.of(resume(parameters));
-      case "rejoin" -> Optional.of(rejoin(parameters));
-      case "rebuild" -> Optional.of(stop(parameters) + " " + rejoin(parameters));
-      case "restart" -> Optional.of(stop(parameters) + " " + start(parameters));
+      case "kill" -> Optional.of(killNode(parameters));
+      case "stop" -> Optional.of(stopNode(parameters));
+      case "start" -> Optional.of(startNode(parameters));
+      case "pause" -> Optional.of(pauseNode(parameters));
+      case "resume" -> Optional.of(resumeNode(parameters));
+      case "rejoin" -> Optional.of(rejoinNode(parameters));
+      case "rebuild" -> Optional.of(stopNode(parameters) + " " + rejoinNode(parameters));
+      case "restart" -> Optional.of(stopNode(parameters) + " " + startNode(parameters));
       case "fault" -> Optional.of(injectFault(parameters));
-      case "heal" -> Optional.of(heal(parameters));
+      case "heal" -> Optional.of(healNode(parameters));
       case "simulate" -> Optional.of(simulations.begin(parameters));
       case "end" -> Optional.of(simulations.end(parameters.required("id")));
       default -> Optional.empty();
     };
   }
 
-  private String kill(Parameters parameters) {
-    LabNode node = node(parameters);
+  private String killNode(Parameters parameters) {
+    LabNode node = requireNode(parameters);
     node.server().killHost();
     return node.name() + " was killed.";
   }
 
-  private String stop(Parameters parameters) {
-    LabNode node = node(parameters);
+  private String stopNode(Parameters parameters) {
+    LabNode node = requireNode(parameters);
     node.server().stop(StopMode.FAST);
     return node.name() + " is stopped.";
   }
 
-  private String start(Parameters parameters) {
-    LabNode node = node(parameters);
+  private String startNode(Parameters parameters) {
+    LabNode node = requireNode(parameters);
     if (node.server().isRunning()) {
       return node.name() + " is already running.";
     }
@@ -62,19 +62,19 @@ record LabCommands(Lab lab, LabSimulations simulations) {
     return node.name() + " is running.";
   }
 
-  private String pause(Parameters parameters) {
+  private String pauseNode(Parameters parameters) {
     LabNode node = requireRunningNode(parameters);
     node.server().pause();
     return node.name() + " is frozen.";
   }
 
-  private String resume(Parameters parameters) {
+  private String resumeNode(Parameters parameters) {
     LabNode node = requireRunningNode(parameters);
     node.server().resume();
     return node.name() + " was resumed.";
   }
 
-  private String rejoin(Parameters parameters) {
+  private String rejoinNode(Parameters parameters) {
     LabCluster cluster = lab.cluster(parameters.required("cluster"));
     LabNode node = cluster.node(parameters.required("node"));
     String primary = parameters.optional("primary").orElseGet(() -> primaryOf(cluster));
@@ -94,16 +94,16 @@ record LabCommands(Lab lab, LabSimulations simulations) {
    * {@code proxy} is clients, replication or both; {@code peer} narrows replication to one node.
    */
   private String injectFault(Parameters parameters) {
-    LabNode node = node(parameters);
+    LabNode node = requireNode(parameters);
     LinkFault fault = parseFault(parameters);
     String proxy = parameters.optional("proxy").orElse("both");
-    Optional<String> peer = parameters.optional("peer");
+    Optional<String> peerName = parameters.optional("peer");
     switch (proxy) {
       case "clients" -> node.clientProxy().fault(fault);
-      case "replication" -> injectReplicationFault(node, peer, fault);
+      case "replication" -> injectReplicationFault(node, peerName, fault);
       case "both" -> {
         node.clientProxy().fault(fault);
-        injectReplicationFault(node, peer, fault);
+        injectReplicationFault(node, peerName, fault);
       }
       default ->
           throw new LabException("proxy must be clients, replication or both, not " + proxy + ".");
@@ -118,8 +118,8 @@ record LabCommands(Lab lab, LabSimulations simulations) {
   }
 
   private static LinkFault parseFault(Parameters parameters) {
-    String kind = parameters.required("kind");
-    return switch (kind) {
+    String faultKind = parameters.required("kind");
+    return switch (faultKind) {
       case "none" -> LinkFault.NONE;
       case "silent" -> LinkFault.SILENT;
       case "silent_to_server" -> LinkFault.SILENT_TO_SERVER;
@@ -131,24 +131,24 @@ record LabCommands(Lab lab, LabSimulations simulations) {
           throw new LabException(
               "kind must be none, silent, silent_to_server, silent_from_server, cut, delay or"
                   + " throttle, not "
-                  + kind
+                  + faultKind
                   + ".");
     };
   }
 
-  private String heal(Parameters parameters) {
-    LabNode node = node(parameters);
+  private String healNode(Parameters parameters) {
+    LabNode node = requireNode(parameters);
     node.clientProxy().heal();
     node.replicationProxy().heal();
     return "The links of " + node.name() + " were restored.";
   }
 
-  private LabNode node(Parameters parameters) {
+  private LabNode requireNode(Parameters parameters) {
     return lab.cluster(parameters.required("cluster")).node(parameters.required("node"));
   }
 
   private LabNode requireRunningNode(Parameters parameters) {
-    LabNode node = node(parameters);
+    LabNode node = requireNode(parameters);
     if (!node.server().isRunning()) {
       throw new LabException(node.name() + " is not running.");
     }

@@ -14,37 +14,37 @@ import org.failoverdashboard.lab.LabException;
  * only by its owner.
  */
 public record LabControlFile(int port, String token) {
-  private static final String NAME = "lab-control.properties";
+  private static final String FILE_NAME = "lab-control.properties";
 
   public static Path in(Path directory) {
-    return directory.toAbsolutePath().resolve(NAME);
+    return directory.toAbsolutePath().resolve(FILE_NAME);
   }
 
   void write(Path directory) throws IOException {
     Path tempFile =
         Files.createTempFile(
             directory,
-            NAME,
+            FILE_NAME,
             ".new",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     Files.writeString(tempFile, "port=%d%ntoken=%s%n".formatted(port, token));
-    Files.move(tempFile, directory.resolve(NAME), StandardCopyOption.REPLACE_EXISTING);
+    Files.move(tempFile, directory.resolve(FILE_NAME), StandardCopyOption.REPLACE_EXISTING);
   }
 
   static LabControlFile read(Path directory) throws IOException {
-    Path file = directory.resolve(NAME);
-    if (!Files.exists(file)) {
+    Path controlFile = directory.resolve(FILE_NAME);
+    if (!Files.exists(controlFile)) {
       throw new LabException(
-          "No lab is running here (there is no " + file + "): start ./failover demo.");
+          "No lab is running here (there is no " + controlFile + "): start ./failover demo.");
     }
     Properties properties = new Properties();
-    properties.load(new StringReader(Files.readString(file)));
+    properties.load(new StringReader(Files.readString(controlFile)));
     return new LabControlFile(
         Integer.parseInt(properties.getProperty("port")), properties.getProperty("token"));
   }
 
   static void delete(Path directory) throws IOException {
-    Files.deleteIfExists(directory.resolve(NAME));
+    Files.deleteIfExists(directory.resolve(FILE_NAME));
   }
 
   @Override

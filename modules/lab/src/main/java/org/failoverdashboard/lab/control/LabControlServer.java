@@ -64,7 +64,7 @@ public final class LabControlServer implements AutoCloseable {
       server.setExecutor(
           Executors.newThreadPerTaskExecutor(
               Thread.ofPlatform().daemon().name("lab control").factory()));
-      server.createContext("/", control::handle);
+      server.createContext("/", control::handleRequest);
       server.start();
       control.file.write(directory);
       return control;
@@ -90,7 +90,7 @@ public final class LabControlServer implements AutoCloseable {
     }
   }
 
-  private void handle(HttpExchange exchange) throws IOException {
+  private void handleRequest(HttpExchange exchange) throws IOException {
     try (exchange) {
       Answer answer = dispatch(exchange);
       byte[] json = JSON.writeValueAsBytes(answer.body());
@@ -101,24 +101,24 @@ public final class LabControlServer implements AutoCloseable {
   }
 
   private Answer dispatch(HttpExchange exchange) {
-    if (!isAllowed(exchange)) {
+    if (!isAuthorized(exchange)) {
       return Answer.error(401, "The token of the lab's control file is needed.");
     }
-    String name = exchange.getRequestURI().getPath().substring(1);
+    String commandName = exchange.getRequestURI().getPath().substring(1);
     try {
-      if (name.equals("status")) {
+      if (commandName.equals("status")) {
         return new Answer(200, lab.status());
       }
-      if (name.equals("addresses")) {
-        return new Answer(200, addresses());
+      if (commandName.equals("addresses")) {
+        return new Answer(200, nodeAddresses());
       }
       if (!exchange.getRequestMethod().equals("POST")) {
         return Answer.error(405, "Commands to the lab are sent by POST.");
       }
       return commands
-          .run(name, parseQuery(exchange.getRequestURI().getRawQuery()))
+          .run(commandName, parseQuery(exchange.getRequestURI().getRawQuery()))
           .map(message -> new Answer(200, Map.of("done", message)))
-          .orElseGet(() -> Answer.error(404, "Unknown lab command " + name + "."));
+          .orElseGet(() -> Answer.error(404, "Unknown lab command " + commandName + "."));
     } catch (LabException | EmbeddedServerException e) {
       return Answer.error(409, String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
@@ -127,7 +127,7 @@ public final class LabControlServer implements AutoCloseable {
   }
 
   /** By {@code cluster/node} where observers reach each; asks no server. */
-  private Map<String, String> addresses() {
+  private Map<String, String> nodeAddresses() {
     Map<String, String> addresses = new LinkedHashMap<>();
     for (LabCluster cluster : lab.clusters()) {
       cluster
@@ -137,7 +137,7 @@ public final class LabControlServer implements AutoCloseable {
     return addresses;
   }
 
-  private boolean isAllowed(HttpExchange exchange) {
+  private boolean isAuthorized(HttpExchange exchange) {
     String actualHeader = exchange.getRequestHeaders().getFirst("Authorization");
     String expectedHeader = "Bearer " + file.token();
     return actualHeader != null && MessageDigest.isEqual(utf8(actualHeader), utf8(expectedHeader));

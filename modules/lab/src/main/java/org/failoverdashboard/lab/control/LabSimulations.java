@@ -40,7 +40,7 @@ final class LabSimulations implements AutoCloseable {
    * @throws LabException when a parameter is missing or wrong
    */
   String begin(Parameters parameters) {
-    String id = parameters.required("id");
+    String simulationId = parameters.required("id");
     LabFault fault = LabFault.parse(parameters.required("fault"));
     Duration duration = Duration.ofMillis(parameters.requirePositive("for_ms"));
     if (duration.compareTo(MAX_DURATION) > 0) {
@@ -52,21 +52,21 @@ final class LabSimulations implements AutoCloseable {
             ? Duration.ofMillis(parameters.requirePositive("lag_ms"))
             : Duration.ZERO;
     List<SimulatedLink> links = SimulatedLink.affectedLinks(lab, fault, parameters);
-    end(id);
-    apply(id, links, fault.linkFault(lag, Duration.ZERO));
+    end(simulationId);
+    applyFault(simulationId, links, fault.linkFault(lag, Duration.ZERO));
     Thread thread =
         Thread.ofVirtual()
-            .name("simulation " + id)
-            .unstarted(() -> runSimulation(id, links, fault, lag, duration));
-    threadsById.put(id, thread);
+            .name("simulation " + simulationId)
+            .unstarted(() -> runSimulation(simulationId, links, fault, lag, duration));
+    threadsById.put(simulationId, thread);
     thread.start();
     return "The fault is active on " + links.size() + " links.";
   }
 
   /** Ends it; nothing happens when it has ended. */
   String end(String id) {
-    Optional.ofNullable(threadsById.remove(id)).ifPresent(LabSimulations::stop);
-    lab.clusters().forEach(cluster -> cluster.nodes().forEach(node -> remove(node, id)));
+    Optional.ofNullable(threadsById.remove(id)).ifPresent(LabSimulations::stopThread);
+    lab.clusters().forEach(cluster -> cluster.nodes().forEach(node -> removeFault(node, id)));
     return "The simulation has ended.";
   }
 
@@ -78,15 +78,15 @@ final class LabSimulations implements AutoCloseable {
   private void runSimulation(
       String id, List<SimulatedLink> links, LabFault fault, Duration lag, Duration duration) {
     long startNanos = time.nanoTime();
-    LinkFault before = fault.linkFault(lag, Duration.ZERO);
+    LinkFault previousFault = fault.linkFault(lag, Duration.ZERO);
     try {
       for (Duration elapsed = UPDATE_INTERVAL; elapsed.compareTo(duration) < 0; ) {
         time.sleep(UPDATE_INTERVAL);
         elapsed = Duration.ofNanos(time.nanoTime() - startNanos);
         LinkFault now = fault.linkFault(lag, elapsed);
-        if (!now.equals(before)) {
-          apply(id, links, now);
-          before = now;
+        if (!now.equals(previousFault)) {
+          applyFault(id, links, now);
+          previousFault = now;
         }
       }
     } catch (InterruptedException interrupted) {
@@ -96,12 +96,12 @@ final class LabSimulations implements AutoCloseable {
     links.forEach(link -> link.proxy().remove(id));
   }
 
-  private static void apply(String id, List<SimulatedLink> links, LinkFault fault) {
+  private static void applyFault(String id, List<SimulatedLink> links, LinkFault fault) {
     links.forEach(link -> link.proxy().add(id, link.peer(), fault));
   }
 
   /** Returns when its thread has changed its last link. */
-  private static void stop(Thread thread) {
+  private static void stopThread(Thread thread) {
     thread.interrupt();
     try {
       thread.join();
@@ -110,7 +110,7 @@ final class LabSimulations implements AutoCloseable {
     }
   }
 
-  private static void remove(LabNode node, String id) {
+  private static void removeFault(LabNode node, String id) {
     node.clientProxy().remove(id);
     node.replicationProxy().remove(id);
   }
@@ -132,15 +132,15 @@ final class LabSimulations implements AutoCloseable {
     static List<SimulatedLink> affectedLinks(Lab lab, LabFault fault, Parameters parameters) {
       LabCluster cluster = lab.cluster(parameters.required("cluster"));
       LabNode node = cluster.node(parameters.required("node"));
-      Optional<String> peer = parameters.optional("peer");
-      if (peer.isPresent()) {
-        return linksBetween(node, cluster.node(peer.get()));
+      Optional<String> peerName = parameters.optional("peer");
+      if (peerName.isPresent()) {
+        return linksBetween(node, cluster.node(peerName.get()));
       }
       String region = parameters.optional("outside").orElse("");
       List<SimulatedLink> links = new ArrayList<>();
-      for (LabNode other : cluster.nodes()) {
-        if (other != node && !other.region().equals(region)) {
-          links.addAll(linksBetween(node, other));
+      for (LabNode otherNode : cluster.nodes()) {
+        if (otherNode != node && !otherNode.region().equals(region)) {
+          links.addAll(linksBetween(node, otherNode));
         }
       }
       if (fault.affectsClients()) {
@@ -149,10 +149,10 @@ final class LabSimulations implements AutoCloseable {
       return links;
     }
 
-    private static List<SimulatedLink> linksBetween(LabNode node, LabNode other) {
+    private static List<SimulatedLink> linksBetween(LabNode node, LabNode otherNode) {
       return List.of(
-          new SimulatedLink(node.replicationProxy(), other.name()),
-          new SimulatedLink(other.replicationProxy(), node.name()));
+          new SimulatedLink(node.replicationProxy(), otherNode.name()),
+          new SimulatedLink(otherNode.replicationProxy(), node.name()));
     }
   }
 }

@@ -31,51 +31,51 @@ final class ByteForwarder {
 
   private final InputStream in;
   private final OutputStream out;
-  private final String peer;
+  private final String peerName;
   private final Direction direction;
   private final ProxyLinks links;
   private final Time time;
   private final BlockingQueue<Chunk> queue = new LinkedBlockingQueue<>();
-  private final Semaphore capacity = new Semaphore(MAX_IN_FLIGHT_BYTES);
+  private final Semaphore inFlightPermits = new Semaphore(MAX_IN_FLIGHT_BYTES);
   private final AtomicInteger queuedChunks = new AtomicInteger();
   private volatile @Nullable IOException failure;
   private @Nullable Thread deliveryThread;
-  private long linkFreeNanos;
+  private long linkFreeAtNanos;
   private long lastArrivalNanos;
 
   ByteForwarder(
       InputStream in,
       OutputStream out,
-      String peer,
+      String peerName,
       Direction direction,
       ProxyLinks links,
       Time time) {
     this.in = in;
     this.out = out;
-    this.peer = peer;
+    this.peerName = peerName;
     this.direction = direction;
     this.links = links;
     this.time = time;
-    this.linkFreeNanos = time.nanoTime();
-    this.lastArrivalNanos = linkFreeNanos;
+    this.linkFreeAtNanos = time.nanoTime();
+    this.lastArrivalNanos = linkFreeAtNanos;
   }
 
   /** Returns at the end of the stream, when all of it is delivered. */
   void run() throws IOException, InterruptedException {
     byte[] buffer = new byte[CHUNK_BYTES];
     try {
-      for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
-        LinkFault link = links.effectiveFault(peer);
+      for (int bytesRead = in.read(buffer); bytesRead >= 0; bytesRead = in.read(buffer)) {
+        LinkFault link = links.effectiveFault(peerName);
         if (canForwardDirectly(link)) {
-          links.awaitNotSilent(peer, direction);
-          out.write(buffer, 0, n);
+          links.awaitNotSilent(peerName, direction);
+          out.write(buffer, 0, bytesRead);
         } else {
-          enqueue(Arrays.copyOf(buffer, n), link, false);
+          enqueueChunk(Arrays.copyOf(buffer, bytesRead), link, false);
         }
       }
     } finally {
       // The end, too, travels no faster than the bytes before it.
-      finish();
+      finishStream();
     }
   }
 
@@ -86,12 +86,12 @@ final class ByteForwarder {
         && queuedChunks.get() == 0;
   }
 
-  private void enqueue(byte[] bytes, LinkFault link, boolean last)
+  private void enqueueChunk(byte[] bytes, LinkFault link, boolean last)
       throws IOException, InterruptedException {
-    capacity.acquire(bytes.length);
-    throwFailure();
+    inFlightPermits.acquire(bytes.length);
+    throwIfFailed();
     if (deliveryThread == null) {
-      deliveryThread = Thread.ofVirtual().start(this::deliverAll);
+      deliveryThread = Thread.ofVirtual().start(this::deliverChunks);
     }
     queuedChunks.incrementAndGet();
     queue.add(new Chunk(bytes, scheduleArrival(bytes.length, link), last));
@@ -104,56 +104,56 @@ final class ByteForwarder {
   private long scheduleArrival(int length, LinkFault link) {
     long bytesPerSecond = link.bytesPerSecond();
     long transmitNanos = bytesPerSecond == 0 ? 0 : length * 1_000_000_000L / bytesPerSecond;
-    linkFreeNanos = Math.max(linkFreeNanos, time.nanoTime()) + transmitNanos;
+    linkFreeAtNanos = Math.max(linkFreeAtNanos, time.nanoTime()) + transmitNanos;
     long arrivalNanos =
-        linkFreeNanos + link.delay(direction).plus(links.jitter().nextDelay()).toNanos();
+        linkFreeAtNanos + link.delay(direction).plus(links.jitter().nextDelay()).toNanos();
     lastArrivalNanos = Math.max(lastArrivalNanos, arrivalNanos);
     return lastArrivalNanos;
   }
 
-  private void finish() throws IOException, InterruptedException {
-    LinkFault link = links.effectiveFault(peer);
+  private void finishStream() throws IOException, InterruptedException {
+    LinkFault link = links.effectiveFault(peerName);
     if (canForwardDirectly(link) && deliveryThread == null) {
-      links.awaitNotSilent(peer, direction);
+      links.awaitNotSilent(peerName, direction);
       return;
     }
-    enqueue(new byte[0], link, true);
+    enqueueChunk(new byte[0], link, true);
     if (deliveryThread != null) {
       deliveryThread.join();
     }
-    throwFailure();
+    throwIfFailed();
   }
 
-  private void throwFailure() throws IOException {
+  private void throwIfFailed() throws IOException {
     IOException exception = failure;
     if (exception != null) {
       throw exception;
     }
   }
 
-  private void deliverAll() {
+  private void deliverChunks() {
     try {
-      for (boolean last = false; !last; ) {
+      for (boolean lastChunk = false; !lastChunk; ) {
         Chunk chunk = queue.take();
-        last = chunk.last();
-        deliver(chunk);
+        lastChunk = chunk.last();
+        deliverChunk(chunk);
       }
     } catch (IOException e) {
       failure = e;
-      capacity.release(MAX_IN_FLIGHT_BYTES);
+      inFlightPermits.release(MAX_IN_FLIGHT_BYTES);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void deliver(Chunk chunk) throws IOException, InterruptedException {
+  private void deliverChunk(Chunk chunk) throws IOException, InterruptedException {
     Duration remainingDelay = Duration.ofNanos(chunk.arrival() - time.nanoTime());
     if (remainingDelay.isPositive()) {
       time.sleep(remainingDelay);
     }
-    links.awaitNotSilent(peer, direction);
+    links.awaitNotSilent(peerName, direction);
     out.write(chunk.bytes());
     queuedChunks.decrementAndGet();
-    capacity.release(chunk.bytes().length);
+    inFlightPermits.release(chunk.bytes().length);
   }
 }

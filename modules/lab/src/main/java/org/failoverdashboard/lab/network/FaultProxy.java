@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class FaultProxy implements AutoCloseable {
   private static final int CONNECT_TIMEOUT_MS = 10_000;
   private static final int BIND_ATTEMPTS = 10;
-  private static final int BACKLOG = 512;
+  private static final int LISTEN_BACKLOG = 512;
 
   private final HostPort server;
   private final boolean identifiesPeers;
@@ -58,7 +58,7 @@ public final class FaultProxy implements AutoCloseable {
     try {
       InetAddress address = InetAddress.getByName(listenAddress.host());
       return startServing(
-          server, false, time, new ServerSocket(listenAddress.port(), BACKLOG, address));
+          server, false, time, new ServerSocket(listenAddress.port(), LISTEN_BACKLOG, address));
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot open a proxy at " + listenAddress, e);
     }
@@ -72,7 +72,7 @@ public final class FaultProxy implements AutoCloseable {
   private static FaultProxy startServing(
       HostPort server, boolean identifiesPeers, Time time, ServerSocket listener) {
     FaultProxy proxy = new FaultProxy(server, identifiesPeers, time, listener);
-    Thread.ofVirtual().name("proxy of " + server).start(proxy::acceptAll);
+    Thread.ofVirtual().name("proxy of " + server).start(proxy::acceptClients);
     return proxy;
   }
 
@@ -80,7 +80,7 @@ public final class FaultProxy implements AutoCloseable {
     for (int attempt = 1; ; attempt++) {
       try {
         return new ServerSocket(
-            PortAllocator.shared().next(), BACKLOG, InetAddress.getLoopbackAddress());
+            PortAllocator.shared().next(), LISTEN_BACKLOG, InetAddress.getLoopbackAddress());
       } catch (BindException e) {
         if (attempt == BIND_ATTEMPTS) {
           throw new UncheckedIOException("No free port for a proxy", e);
@@ -164,19 +164,19 @@ public final class FaultProxy implements AutoCloseable {
         .forEach(ProxiedConnection::reset);
   }
 
-  private void acceptAll() {
+  private void acceptClients() {
     while (!listener.isClosed()) {
       try {
         Socket client = listener.accept();
-        Thread.ofVirtual().start(() -> serve(client));
+        Thread.ofVirtual().start(() -> serveClient(client));
       } catch (IOException e) {
         return; // closed
       }
     }
   }
 
-  private void serve(Socket client) {
-    ProxiedConnection connection = connect(client);
+  private void serveClient(Socket client) {
+    ProxiedConnection connection = connectUpstream(client);
     if (connection == null) {
       return;
     }
@@ -188,7 +188,7 @@ public final class FaultProxy implements AutoCloseable {
     }
   }
 
-  private @Nullable ProxiedConnection connect(Socket client) {
+  private @Nullable ProxiedConnection connectUpstream(Socket client) {
     Socket upstream = new Socket();
     try {
       links.awaitNotSilent(ProxyLinks.UNKNOWN_PEER, Direction.TO_SERVER);

@@ -30,11 +30,11 @@ record ProxiedConnection(
           client, server, client.getInputStream(), ProxyLinks.UNKNOWN_PEER, links, time);
     }
     BufferedInputStream in = new BufferedInputStream(client.getInputStream(), 1 << 16);
-    String peer = StartupPacket.applicationName(in).orElse(ProxyLinks.UNKNOWN_PEER);
-    if (links.effectiveFault(peer).cut()) {
-      throw new IOException("the link of " + peer + " is cut");
+    String peerName = StartupPacket.applicationName(in).orElse(ProxyLinks.UNKNOWN_PEER);
+    if (links.effectiveFault(peerName).cut()) {
+      throw new IOException("the link of " + peerName + " is cut");
     }
-    return new ProxiedConnection(client, server, in, peer, links, time);
+    return new ProxiedConnection(client, server, in, peerName, links, time);
   }
 
   /** Carries bytes both ways until one side ends. */
@@ -88,34 +88,34 @@ record ProxiedConnection(
    */
   private static final class StartupPacket {
     private static final int PROTOCOL_MAJOR = 3;
-    private static final int MAX_LENGTH = 10_000;
+    private static final int MAX_PACKET_LENGTH = 10_000;
 
     private StartupPacket() {}
 
     /** The {@code application_name}; empty where none is said or the packet is another one. */
     static Optional<String> applicationName(BufferedInputStream in) throws IOException {
-      in.mark(MAX_LENGTH + 8);
+      in.mark(MAX_PACKET_LENGTH + 8);
       try {
         DataInputStream data = new DataInputStream(in);
-        int length = data.readInt();
-        if (length < 8 || length > MAX_LENGTH) {
+        int packetLength = data.readInt();
+        if (packetLength < 8 || packetLength > MAX_PACKET_LENGTH) {
           return Optional.empty();
         }
-        byte[] body = new byte[length - 4];
-        data.readFully(body);
-        return parse(body);
+        byte[] packetBody = new byte[packetLength - 4];
+        data.readFully(packetBody);
+        return parseApplicationName(packetBody);
       } finally {
         in.reset();
       }
     }
 
-    private static Optional<String> parse(byte[] body) {
-      int protocol = ByteBuffer.wrap(body).getInt();
-      if (protocol >>> 16 != PROTOCOL_MAJOR) {
+    private static Optional<String> parseApplicationName(byte[] packetBody) {
+      int protocolVersion = ByteBuffer.wrap(packetBody).getInt();
+      if (protocolVersion >>> 16 != PROTOCOL_MAJOR) {
         return Optional.empty();
       }
       String[] fields =
-          new String(body, 4, body.length - 4, StandardCharsets.UTF_8).split("\0", -1);
+          new String(packetBody, 4, packetBody.length - 4, StandardCharsets.UTF_8).split("\0", -1);
       for (int i = 0; i + 1 < fields.length; i += 2) {
         if (fields[i].equals("application_name")) {
           return Optional.of(fields[i + 1]);

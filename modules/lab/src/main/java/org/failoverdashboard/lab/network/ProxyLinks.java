@@ -14,9 +14,9 @@ final class ProxyLinks {
   /** The peer that did not say its name. */
   static final String UNKNOWN_PEER = "";
 
-  private final Map<String, Duration> latencies = new ConcurrentHashMap<>();
-  private final Map<String, LinkFault> faults = new ConcurrentHashMap<>();
-  private final Map<Extra, LinkFault> extras = new ConcurrentHashMap<>();
+  private final Map<String, Duration> latencyByPeer = new ConcurrentHashMap<>();
+  private final Map<String, LinkFault> faultsByPeer = new ConcurrentHashMap<>();
+  private final Map<Extra, LinkFault> extraFaults = new ConcurrentHashMap<>();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition faultChanged = lock.newCondition();
   private volatile Duration defaultLatency = Duration.ZERO;
@@ -35,7 +35,7 @@ final class ProxyLinks {
   }
 
   void latency(String peer, Duration oneWayDelay) {
-    latencies.put(peer, oneWayDelay);
+    latencyByPeer.put(peer, oneWayDelay);
   }
 
   void jitter(Jitter newJitter) {
@@ -52,31 +52,31 @@ final class ProxyLinks {
   }
 
   void fault(String peer, LinkFault fault) {
-    faults.put(peer, fault);
+    faultsByPeer.put(peer, fault);
     signalChange();
   }
 
   void add(String id, @Nullable String peer, LinkFault fault) {
-    extras.put(new Extra(id, peer), fault);
+    extraFaults.put(new Extra(id, peer), fault);
     signalChange();
   }
 
   void remove(String id) {
-    extras.keySet().removeIf(extra -> extra.id().equals(id));
+    extraFaults.keySet().removeIf(extra -> extra.id().equals(id));
     signalChange();
   }
 
   void heal() {
-    faults.clear();
-    extras.clear();
+    faultsByPeer.clear();
+    extraFaults.clear();
     fault(LinkFault.NONE);
   }
 
   /** What holds for a peer now; its delay is latency and fault together. */
   LinkFault effectiveFault(String peer) {
-    Duration latency = latencies.getOrDefault(peer, defaultLatency);
-    LinkFault fault = globalFault.and(faults.getOrDefault(peer, LinkFault.NONE));
-    for (Map.Entry<Extra, LinkFault> extra : extras.entrySet()) {
+    Duration latency = latencyByPeer.getOrDefault(peer, defaultLatency);
+    LinkFault fault = globalFault.and(faultsByPeer.getOrDefault(peer, LinkFault.NONE));
+    for (Map.Entry<Extra, LinkFault> extra : extraFaults.entrySet()) {
       String targetPeer = extra.getKey().peer();
       fault = targetPeer == null || targetPeer.equals(peer) ? fault.and(extra.getValue()) : fault;
     }

@@ -41,11 +41,11 @@ public final class RegionLatency {
       return Duration.ZERO;
     }
     String regionPair = from.compareTo(to) < 0 ? from + " " + to : to + " " + from;
-    Integer roundTrip = ROUND_TRIP_MS.get(regionPair);
-    if (roundTrip == null) {
+    Integer roundTripMs = ROUND_TRIP_MS.get(regionPair);
+    if (roundTripMs == null) {
       throw new IllegalArgumentException("No latency is known between " + from + " and " + to);
     }
-    return Duration.ofMillis(roundTrip).dividedBy(2);
+    return Duration.ofMillis(roundTripMs).dividedBy(2);
   }
 
   /** Gives every link of the cluster its latency; observers and clients stand in one region. */

@@ -15,21 +15,21 @@ final class AcknowledgedCommits {
   /** So many are remembered; older ones are forgotten by halves. */
   private static final int MAX_TRACKED_COMMITS = 1_000_000;
 
-  private final List<AcknowledgedCommit> rows = new ArrayList<>();
+  private final List<AcknowledgedCommit> commits = new ArrayList<>();
 
   synchronized void add(AcknowledgedCommit row) {
-    if (rows.size() == MAX_TRACKED_COMMITS) {
-      rows.subList(0, MAX_TRACKED_COMMITS / 2).clear();
+    if (commits.size() == MAX_TRACKED_COMMITS) {
+      commits.subList(0, MAX_TRACKED_COMMITS / 2).clear();
     }
-    rows.add(row);
+    commits.add(row);
   }
 
   synchronized List<AcknowledgedCommit> all() {
-    return List.copyOf(rows);
+    return List.copyOf(commits);
   }
 
   synchronized Optional<AcknowledgedCommit> latest() {
-    return rows.isEmpty() ? Optional.empty() : Optional.of(rows.getLast());
+    return commits.isEmpty() ? Optional.empty() : Optional.of(commits.getLast());
   }
 
   /** Those that the node does not have; asked behind its proxies. */

@@ -24,36 +24,37 @@ public final class LabWriter implements AutoCloseable {
   private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofMillis(250);
 
   private final List<WriterSessionHolder> sessionHolders;
-  private final Duration interval;
+  private final Duration writeInterval;
   private final Time time;
   private final AcknowledgedCommits acknowledgedCommits = new AcknowledgedCommits();
   private final Thread thread;
   private volatile boolean closed;
   private volatile @Nullable WriterSessionHolder activeHolder;
-  private long id;
+  private long nextRowId;
 
-  private LabWriter(LabCluster cluster, Duration interval, Duration timeout, Time time) {
+  private LabWriter(LabCluster cluster, Duration writeInterval, Duration timeout, Time time) {
     this.sessionHolders =
         cluster.nodes().stream()
             .map(node ->
                 new WriterSessionHolder(node.name(), node.address(), cluster.writer(), timeout))
             .toList();
-    this.interval = interval;
+    this.writeInterval = writeInterval;
     this.time = time;
     // Far apart from the ids of any writer before.
-    this.id = time.now().toEpochMilli() * 1_000_000;
+    this.nextRowId = time.now().toEpochMilli() * 1_000_000;
     this.thread = Thread.ofVirtual().name("writer of " + cluster.name()).unstarted(this::run);
   }
 
   /**
    * Starts to write.
    *
-   * @param interval from the start of one commit to that of the next; a slower commit delays it
+   * @param writeInterval from the start of one commit to that of the next; a slower commit delays
+   *     it
    * @param timeout after which a commit without an answer counts as failed
    */
   public static LabWriter start(
-      LabCluster cluster, Duration interval, Duration timeout, Time time) {
-    LabWriter writer = new LabWriter(cluster, interval, timeout, time);
+      LabCluster cluster, Duration writeInterval, Duration timeout, Time time) {
+    LabWriter writer = new LabWriter(cluster, writeInterval, timeout, time);
     writer.thread.start();
     writer.sessionHolders.forEach(
         holder -> Thread.ofVirtual().start(() -> writer.keepSessionAlive(holder)));
@@ -108,7 +109,7 @@ public final class LabWriter implements AutoCloseable {
     try {
       while (!closed) {
         WriterSessionHolder holder = activeHolder;
-        activeHolder = holder == null ? findWritableNode() : write(holder);
+        activeHolder = holder == null ? findWritableNode() : writeRow(holder);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -116,10 +117,10 @@ public final class LabWriter implements AutoCloseable {
   }
 
   /** Returns the seat after a commit, null after a failure. */
-  private @Nullable WriterSessionHolder write(WriterSessionHolder holder)
+  private @Nullable WriterSessionHolder writeRow(WriterSessionHolder holder)
       throws InterruptedException {
-    long next = time.nanoTime() + interval.toNanos();
-    long row = id++;
+    long nextWriteNanos = time.nanoTime() + writeInterval.toNanos();
+    long row = nextRowId++;
     try {
       holder.use(session -> {
         session.commit(row, time.now());
@@ -129,7 +130,7 @@ public final class LabWriter implements AutoCloseable {
       return null;
     }
     acknowledgedCommits.add(new AcknowledgedCommit(row, time.nanoTime(), holder.node()));
-    Duration remainingDelay = Duration.ofNanos(next - time.nanoTime());
+    Duration remainingDelay = Duration.ofNanos(nextWriteNanos - time.nanoTime());
     if (remainingDelay.isPositive()) {
       time.sleep(remainingDelay);
     }

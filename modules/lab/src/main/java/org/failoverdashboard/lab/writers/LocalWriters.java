@@ -22,15 +22,15 @@ public final class LocalWriters implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private final AcknowledgedCommits acknowledgedCommits = new AcknowledgedCommits();
   private final LabCluster cluster;
-  private final Duration interval;
+  private final Duration writeInterval;
   private final Duration timeout;
   private final Time time;
   private final AtomicLong nextId;
   private volatile boolean closed;
 
-  private LocalWriters(LabCluster cluster, Duration interval, Duration timeout, Time time) {
+  private LocalWriters(LabCluster cluster, Duration writeInterval, Duration timeout, Time time) {
     this.cluster = cluster;
-    this.interval = interval;
+    this.writeInterval = writeInterval;
     this.timeout = timeout;
     this.time = time;
     // Negative, and so apart from the ids of a LabWriter.
@@ -40,12 +40,12 @@ public final class LocalWriters implements AutoCloseable {
   /**
    * Starts to write on every node.
    *
-   * @param interval between two tries of an open session
+   * @param writeInterval between two tries of an open session
    * @param timeout after which a commit without an answer is given up with its connection
    */
   public static LocalWriters start(
-      LabCluster cluster, Duration interval, Duration timeout, Time time) {
-    LocalWriters writers = new LocalWriters(cluster, interval, timeout, time);
+      LabCluster cluster, Duration writeInterval, Duration timeout, Time time) {
+    LocalWriters writers = new LocalWriters(cluster, writeInterval, timeout, time);
     for (LabNode node : cluster.nodes()) {
       writers.threads.add(
           Thread.ofVirtual()
@@ -77,7 +77,7 @@ public final class LocalWriters implements AutoCloseable {
         new WriterSessionHolder(node.name(), node.server().address(), cluster.writer(), timeout);
     try {
       while (!closed) {
-        time.sleep(tryOnce(directSession));
+        time.sleep(tryWrite(directSession));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -87,18 +87,18 @@ public final class LocalWriters implements AutoCloseable {
   }
 
   /** Returns how long to wait before the next try. */
-  private Duration tryOnce(WriterSessionHolder holder) {
+  private Duration tryWrite(WriterSessionHolder holder) {
     try {
       if (!holder.use(WriterSession::isWritable)) {
         return STANDBY_RETRY_DELAY;
       }
-      long id = nextId.getAndIncrement();
+      long rowId = nextId.getAndIncrement();
       holder.use(session -> {
-        session.commit(id, time.now());
-        return id;
+        session.commit(rowId, time.now());
+        return rowId;
       });
-      acknowledgedCommits.add(new AcknowledgedCommit(id, time.nanoTime(), holder.node()));
-      return interval;
+      acknowledgedCommits.add(new AcknowledgedCommit(rowId, time.nanoTime(), holder.node()));
+      return writeInterval;
     } catch (SQLException writeFailure) {
       return RECONNECT_DELAY;
     }

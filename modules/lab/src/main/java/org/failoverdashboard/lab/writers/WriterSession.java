@@ -30,15 +30,15 @@ public final class WriterSession implements AutoCloseable {
    */
   public static WriterSession open(HostPort address, Credentials credentials, Duration timeout)
       throws SQLException {
-    String seconds = Long.toString(Math.max(1, timeout.toSeconds()));
+    String timeoutSeconds = Long.toString(Math.max(1, timeout.toSeconds()));
     Properties properties = new Properties();
     properties.setProperty("user", credentials.user());
     properties.setProperty("password", credentials.password());
     properties.setProperty("ApplicationName", "lab-writer");
     properties.setProperty("sslmode", "disable");
     properties.setProperty("gssEncMode", "disable");
-    properties.setProperty("connectTimeout", seconds);
-    properties.setProperty("socketTimeout", seconds);
+    properties.setProperty("connectTimeout", timeoutSeconds);
+    properties.setProperty("socketTimeout", timeoutSeconds);
     Connection connection =
         DriverManager.getConnection(
             "jdbc:postgresql://" + address + "/" + credentials.database(), properties);

@@ -15,7 +15,7 @@ final class WriterSessionHolder {
   private final Duration timeout;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile @Nullable WriterSession session;
-  private volatile boolean left;
+  private volatile boolean closed;
 
   WriterSessionHolder(String node, HostPort address, Credentials credentials, Duration timeout) {
     this.node = node;
@@ -68,7 +68,7 @@ final class WriterSessionHolder {
 
   /** Gives the seat up for good; whoever waits for an answer on it fails. */
   void close() {
-    left = true;
+    closed = true;
     discardSession();
   }
 
@@ -79,7 +79,7 @@ final class WriterSessionHolder {
     }
     currentSession = WriterSession.open(address, credentials, timeout);
     session = currentSession;
-    if (left) {
+    if (closed) {
       throw new SQLException("The writer has stopped");
     }
     return currentSession;

@@ -43,7 +43,7 @@ class FaultProxyIT {
   }
 
   @Test
-  void delaysBothWays() throws IOException {
+  void delaysTrafficInBothDirections() throws IOException {
     proxy.fault(LinkFault.delayed(Duration.ofMillis(50)));
     try (Socket client = connect(proxy.address())) {
       assertThat(fastestRoundTrip(client)).isGreaterThanOrEqualTo(100_000_000L);
@@ -82,7 +82,7 @@ class FaultProxyIT {
   }
 
   @Test
-  void keepsOrderWhenTheDelayEnds() throws IOException {
+  void keepsPacketOrderWhenTheDelayEnds() throws IOException {
     try (Socket client = connect(proxy.address())) {
       proxy.fault(LinkFault.delayed(Duration.ofMillis(100)));
       send(client, new byte[] {1});
@@ -133,7 +133,7 @@ class FaultProxyIT {
   }
 
   @Test
-  void isSilentInOneDirection() throws IOException {
+  void silentFaultCanAffectOnlyOneDirection() throws IOException {
     try (Socket client = connect(proxy.address())) {
       roundTrip(client);
       proxy.fault(LinkFault.SILENT_FROM_SERVER);
@@ -144,7 +144,7 @@ class FaultProxyIT {
   }
 
   @Test
-  void silenceHidesServerShutdown() throws IOException {
+  void silentFaultHidesServerShutdownFromClient() throws IOException {
     try (Socket client = connect(proxy.address())) {
       roundTrip(client);
       proxy.fault(LinkFault.SILENT);

@@ -10,7 +10,7 @@ class ProxyLinksTest {
   private final ProxyLinks links = new ProxyLinks();
 
   @Test
-  void addedFaultsStackAndAreRemovedIndividually() {
+  void addedFaultsCombineAndAreRemovedIndividually() {
     links.fault("n2", LinkFault.delayed(Duration.ofMillis(10)));
     links.add("a", "n2", LinkFault.lagging(Duration.ofMillis(5)));
     links.add("b", null, LinkFault.SILENT);
@@ -28,7 +28,7 @@ class ProxyLinksTest {
   }
 
   @Test
-  void healingAlsoRemovesAddedFaults() {
+  void healingLinkAlsoRemovesAddedFaults() {
     links.add("a", null, LinkFault.CUT);
 
     links.heal();

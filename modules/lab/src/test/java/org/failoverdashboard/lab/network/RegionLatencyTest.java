@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class RegionLatencyTest {
   @Test
-  void latencyIsSymmetricHalfRoundTrip() {
+  void oneWayLatencyIsHalfRoundTripInBothDirections() {
     assertThat(RegionLatency.oneWay("eu-central-1", "us-east-1"))
         .isEqualTo(Duration.ofNanos(46_500_000))
         .isEqualTo(RegionLatency.oneWay("us-east-1", "eu-central-1"));

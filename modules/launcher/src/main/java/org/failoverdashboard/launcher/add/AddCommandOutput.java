@@ -28,14 +28,14 @@ final class AddCommandOutput {
               .formatted(
                   node.path("name").asText(),
                   node.path("role").asText(),
-                  address(node),
+                  formatAddress(node),
                   node.path("region").asText("")));
     }
     response.path("notes").forEach(note -> lines.add("- " + note.asText()));
     return lines.toString();
   }
 
-  private static String address(JsonNode node) {
+  private static String formatAddress(JsonNode node) {
     return "%s:%d".formatted(node.path("host").asText(), node.path("port").asInt());
   }
 
@@ -91,15 +91,15 @@ final class AddCommandOutput {
 
   /** Returns the cluster's server lines for an HAProxy configuration. */
   static String haproxyLines(JsonNode cluster) {
-    String name = cluster.path("name").asText();
-    StringBuilder lines =
+    String clusterName = cluster.path("name").asText();
+    StringBuilder haproxyLines =
         new StringBuilder("\nUse these HAProxy lines to route clients to the primary:\n\n");
     for (JsonNode node : cluster.path("nodes")) {
-      lines.append(
+      haproxyLines.append(
           "  server %1$s %2$s agent-send \"/lb/v1/clusters/%3$s/nodes/%1$s/primary\\n\"\n"
-              .formatted(node.path("name").asText(), address(node), name));
+              .formatted(node.path("name").asText(), formatAddress(node), clusterName));
     }
-    return lines.toString();
+    return haproxyLines.toString();
   }
 
   private static String conclusion(
@@ -143,10 +143,10 @@ final class AddCommandOutput {
     if (!decision.path("outcome").asText().equals(DecisionOutcome.REFUSE.name())) {
       return " could be failed over now.";
     }
-    long seconds = (explanation.path("acts_in_ms").asLong() + 999) / 1000;
-    return seconds > 0
+    long secondsUntilAction = (explanation.path("acts_in_ms").asLong() + 999) / 1000;
+    return secondsUntilAction > 0
         ? " is ready, but failover is delayed for %d s: %s."
-            .formatted(seconds, decision.path("reason").asText())
+            .formatted(secondsUntilAction, decision.path("reason").asText())
         : " is ready, but failover is currently blocked: %s."
             .formatted(decision.path("reason").asText());
   }

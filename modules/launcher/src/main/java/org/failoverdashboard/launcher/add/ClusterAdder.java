@@ -45,8 +45,8 @@ final class ClusterAdder {
   // Parsed before any change, so that a typo leaves nothing half done.
   private final boolean loseNothing;
   private final boolean allowIncomplete;
-  private final Map<String, String> regions;
-  private final Map<String, String> addresses;
+  private final Map<String, String> regionsByNode;
+  private final Map<String, String> addressOverrides;
   private final ObjectNode policy;
 
   private final DashboardClient dashboard;
@@ -58,8 +58,8 @@ final class ClusterAdder {
     this.serverArgument = ServerArgument.parse(options.server);
     this.loseNothing = options.loseNothing == OnOff.ON;
     this.allowIncomplete = options.incomplete == OnOff.ON;
-    this.regions = NameValuePairs.parse("--regions", options.regions);
-    this.addresses = NameValuePairs.parse("--addresses", options.addresses);
+    this.regionsByNode = NameValuePairs.parse("--regions", options.regions);
+    this.addressOverrides = NameValuePairs.parse("--addresses", options.addresses);
     this.policy = options.policy();
     this.dashboard = DashboardClient.of(commandContext.http(), adminPassword());
   }
@@ -70,7 +70,7 @@ final class ClusterAdder {
    * @throws LauncherException if the cluster cannot be added
    */
   void run() {
-    String cluster = findCluster(serverArgument).map(this::updateExisting).orElseGet(this::addNew);
+    String cluster = findCluster(serverArgument).map(this::updateCluster).orElseGet(this::addNew);
     Optional<String> primaryFailure =
         AddCommandOutput.describePrimaryFailure(cluster, fetchIgnoringErrors(cluster, "status"));
     if (primaryFailure.isPresent() && loseNothing) {
@@ -114,28 +114,28 @@ final class ClusterAdder {
 
   private String adminPassword() {
     String configuredPassword = commandContext.variables().get(ADMIN_PASSWORD_VARIABLE);
-    Path data = options.dataOption.resolve(commandContext);
-    if (configuredPassword == null && !InstallationSecrets.existIn(data)) {
+    Path dataDirectory = options.dataOption.resolve(commandContext);
+    if (configuredPassword == null && !InstallationSecrets.existIn(dataDirectory)) {
       throw new LauncherException(
           ("No Failover Dashboard data was found in %s. Specify the directory with"
                   + " --data, or set the admin password in %s.")
-              .formatted(data, ADMIN_PASSWORD_VARIABLE));
+              .formatted(dataDirectory, ADMIN_PASSWORD_VARIABLE));
     }
     return configuredPassword == null
-        ? InstallationSecrets.in(data).adminPassword()
+        ? InstallationSecrets.in(dataDirectory).adminPassword()
         : configuredPassword;
   }
 
   /** Returns the registered cluster that contains this server. */
   private Optional<String> findCluster(ServerArgument server) {
-    Answer inventory = dashboard.send("GET", "/api/v1/inventory", "");
-    if (inventory.status() == 401) {
+    Answer inventoryResponse = dashboard.send("GET", "/api/v1/inventory", "");
+    if (inventoryResponse.status() == 401) {
       throw new LauncherException(
           "Failover Dashboard rejected the admin password. Set the current password in "
               + ADMIN_PASSWORD_VARIABLE
               + ".");
     }
-    return requireSuccess(inventory)
+    return requireSuccess(inventoryResponse)
         .path("clusters")
         .valueStream()
         .filter(cluster -> cluster.path("nodes").valueStream().anyMatch(server::matches))
@@ -143,7 +143,7 @@ final class ClusterAdder {
         .findFirst();
   }
 
-  private String updateExisting(String cluster) {
+  private String updateCluster(String cluster) {
     console.print(serverArgument + " is already in cluster " + cluster + ".");
     List<String> ignoredOptions = options.newClusterOptions();
     if (!ignoredOptions.isEmpty()) {
@@ -151,9 +151,9 @@ final class ClusterAdder {
           "Ignored for an existing cluster: %s. Edit the cluster under Inventory > %s."
               .formatted(String.join(", ", ignoredOptions), cluster));
     }
-    regions.forEach((node, region) ->
+    regionsByNode.forEach((node, region) ->
         updateResource(
-            cluster + "/nodes/" + encode(node), JSON.createObjectNode().put("region", region)));
+            cluster + "/nodes/" + urlEncode(node), JSON.createObjectNode().put("region", region)));
     if (options.loseNothing == OnOff.OFF) {
       console.print(
           AddCommandOutput.restoredSettings(
@@ -169,12 +169,12 @@ final class ClusterAdder {
 
   /** Updates the given fields of a resource and keeps the others. */
   private void updateResource(String resource, ObjectNode changes) {
-    String path = CLUSTERS_PATH + "/" + resource;
-    Answer current = dashboard.send("GET", path, "");
+    String resourcePath = CLUSTERS_PATH + "/" + resource;
+    Answer current = dashboard.send("GET", resourcePath, "");
     ObjectNode updated = requireSuccess(current).deepCopy();
     updated.setAll(changes);
     if (!updated.equals(current.body())) {
-      requireSuccess(dashboard.replace(path, current.version(), updated.toString()));
+      requireSuccess(dashboard.replace(resourcePath, current.version(), updated.toString()));
     }
   }
 
@@ -185,10 +185,10 @@ final class ClusterAdder {
             .put("host", serverArgument.host())
             .put("port", serverArgument.port());
     request.put("user", options.user).put("password", password).put("database", options.database);
-    region().ifPresent(region -> request.put("region", region));
+    selectRegion().ifPresent(region -> request.put("region", region));
     request.put("name", options.name);
-    request.set("regions", JSON.valueToTree(regions));
-    request.set("addresses", JSON.valueToTree(addresses));
+    request.set("regions", JSON.valueToTree(regionsByNode));
+    request.set("addresses", JSON.valueToTree(addressOverrides));
     Answer answer =
         console.stepWithResult(
             "Discovering the cluster's servers",
@@ -229,21 +229,21 @@ final class ClusterAdder {
   private String buildClusterJson(JsonNode discovery, String password) {
     ObjectNode cluster = discovery.path("cluster").deepCopy();
     cluster.path("nodes").forEach(node -> ((ObjectNode) node).put("password", password));
-    ObjectNode first = cluster.putObject("policy").put("automatic_failover", false);
+    ObjectNode initialPolicy = cluster.putObject("policy").put("automatic_failover", false);
     if (!loseNothing) {
-      first.setAll(policy);
+      initialPolicy.setAll(policy);
     }
     return cluster.toString();
   }
 
   /** Returns the region from the options, or the only existing region. */
-  private Optional<String> region() {
+  private Optional<String> selectRegion() {
     String requestedRegion = options.region;
     List<String> all =
         requestedRegion == null
             ? get("/api/v1/regions").path("items").findValuesAsText("code")
             : List.of(requestedRegion);
-    if (all.size() != 1 && regions.isEmpty()) {
+    if (all.size() != 1 && regionsByNode.isEmpty()) {
       throw new LauncherException(
           "Specify the servers' region with --region CODE, such as eu-central-1. Region codes of the major clouds are built in. Create others under Inventory."
               + (all.isEmpty() ? "" : " Existing regions: " + String.join(", ", all)));
@@ -256,21 +256,21 @@ final class ClusterAdder {
     String query =
         "?host=%s&port=%s&user=%s&database=%s"
             .formatted(
-                encode(serverArgument.host()),
+                urlEncode(serverArgument.host()),
                 serverArgument.port(),
-                encode(options.user),
-                encode(options.database));
+                urlEncode(options.user),
+                urlEncode(options.database));
     return AddCommandOutput.setupInstructions(get("/api/v1/admission" + query));
   }
 
   /** Waits for a readiness check that started after the last change. */
   private JsonNode awaitReadiness(String cluster) {
-    String path = CLUSTERS_PATH + "/" + cluster + "/readiness";
-    long limit = commandContext.time().nanoTime() + READINESS_TIMEOUT.toNanos();
-    String before = requireNonNullElse(get(path).path("asked_at").textValue(), "never");
+    String readinessPath = CLUSTERS_PATH + "/" + cluster + "/readiness";
+    long deadlineNanos = commandContext.time().nanoTime() + READINESS_TIMEOUT.toNanos();
+    String before = requireNonNullElse(get(readinessPath).path("asked_at").textValue(), "never");
     while (true) {
-      JsonNode now = get(path + "?now=true");
-      boolean timedOut = commandContext.time().nanoTime() > limit;
+      JsonNode now = get(readinessPath + "?now=true");
+      boolean timedOut = commandContext.time().nanoTime() > deadlineNanos;
       if (timedOut
           || (!now.path("ready").isNull() && !now.path("asked_at").asText().equals(before))) {
         return now;
@@ -283,7 +283,7 @@ final class ClusterAdder {
     return requireSuccess(dashboard.send("GET", path, ""));
   }
 
-  private static String encode(String value) {
+  private static String urlEncode(String value) {
     return URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
 

@@ -9,14 +9,14 @@ record ServerArgument(String host, int port) {
 
   static ServerArgument parse(String text) {
     int colonIndex = text.lastIndexOf(':');
-    String port = text.substring(colonIndex + 1);
-    if (colonIndex == 0 || (colonIndex > 0 && !port.matches("[0-9]{1,5}"))) {
+    String portText = text.substring(colonIndex + 1);
+    if (colonIndex == 0 || (colonIndex > 0 && !portText.matches("[0-9]{1,5}"))) {
       throw new LauncherException(
           text + " is not a valid address. Use HOST or HOST:PORT, such as db1.example.com:5432");
     }
     return colonIndex < 0
         ? new ServerArgument(text, DEFAULT_PORT)
-        : new ServerArgument(text.substring(0, colonIndex), Integer.parseInt(port));
+        : new ServerArgument(text.substring(0, colonIndex), Integer.parseInt(portText));
   }
 
   /** Returns the address of an inventory node. */
@@ -26,8 +26,8 @@ record ServerArgument(String host, int port) {
 
   /** Whether an inventory node has this address. */
   boolean matches(JsonNode node) {
-    ServerArgument other = fromNode(node);
-    return other.host.equalsIgnoreCase(host) && other.port == port;
+    ServerArgument nodeServer = fromNode(node);
+    return nodeServer.host.equalsIgnoreCase(host) && nodeServer.port == port;
   }
 
   @Override

@@ -56,14 +56,14 @@ final class ArchiveWriter implements AutoCloseable {
     zip.putNextEntry(new ZipEntry(TABLES_PREFIX + table));
     MessageDigest digest = Sha256.digest();
     String sql = "copy (select " + quote(columns) + " from " + quote(table) + ") to stdout";
-    long rows =
+    long rowCount =
         connection
             .unwrap(PGConnection.class)
             .getCopyAPI()
             .copyOut(sql, new DigestOutputStream(zip, digest));
     zip.closeEntry();
     return new BackupManifest.Table(
-        table, columns, rows, HexFormat.of().formatHex(digest.digest()), partitions);
+        table, columns, rowCount, HexFormat.of().formatHex(digest.digest()), partitions);
   }
 
   /** Writes the manifest, flushes the file and renames it. */

@@ -47,11 +47,11 @@ record BackupArchive(Path file, ZipFile zip, BackupManifest manifest) implements
     }
     try (InputStream in = zip.getInputStream(entry)) {
       var json = new JsonMapper().readTree(in);
-      int format = json.path("format").asInt();
-      if (format > BackupManifest.FORMAT_VERSION) {
+      int formatVersion = json.path("format").asInt();
+      if (formatVersion > BackupManifest.FORMAT_VERSION) {
         throw new LauncherException(
             "%s was written by a newer version of Failover Dashboard (format %d; this version supports up to %d). Nothing was changed. Restore it with that version or a later one."
-                .formatted(file, format, BackupManifest.FORMAT_VERSION));
+                .formatted(file, formatVersion, BackupManifest.FORMAT_VERSION));
       }
       return new JsonMapper().treeToValue(json, BackupManifest.class);
     }

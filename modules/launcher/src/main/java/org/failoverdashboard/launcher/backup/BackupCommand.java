@@ -40,16 +40,16 @@ public final class BackupCommand implements LauncherCommand {
 
   @Override
   public void run(CommandContext commandContext) {
-    Path file = backup.toAbsolutePath().normalize();
-    Path directory = file.getParent();
-    if (Files.isDirectory(file) || directory == null || !Files.isWritable(directory)) {
+    Path backupFile = backup.toAbsolutePath().normalize();
+    Path directory = backupFile.getParent();
+    if (Files.isDirectory(backupFile) || directory == null || !Files.isWritable(directory)) {
       throw new LauncherException(
-          file + " cannot be written. Specify a file in an existing, writable directory.");
+          backupFile + " cannot be written. Specify a file in an existing, writable directory.");
     }
-    Path data = dataOption.resolve(commandContext);
+    Path dataDirectory = dataOption.resolve(commandContext);
     CliConsole console = commandContext.console();
-    try (ControlDatabaseHandle control = commandContext.openControlDatabase(data)) {
-      Path unverifiedFile = file.resolveSibling(file.getFileName() + ".untried");
+    try (ControlDatabaseHandle control = commandContext.openControlDatabase(dataDirectory)) {
+      Path unverifiedFile = backupFile.resolveSibling(backupFile.getFileName() + ".untried");
       BackupManifest manifest =
           console.stepWithResult(
               "Writing " + unverifiedFile, () -> write(control, unverifiedFile, commandContext));
@@ -59,38 +59,38 @@ public final class BackupCommand implements LauncherCommand {
                   "Restoring it to a scratch database",
                   () -> verify(unverifiedFile, commandContext))
               : null;
-      rename(unverifiedFile, file);
-      console.print(summary(file, manifest, verification));
+      renameBackup(unverifiedFile, backupFile);
+      console.print(summary(backupFile, manifest, verification));
     }
   }
 
   private static BackupManifest write(
-      ControlDatabaseHandle control, Path file, CommandContext commandContext) {
+      ControlDatabaseHandle control, Path backupFile, CommandContext commandContext) {
     try {
-      return new BackupWriter(control.dataSource()).write(file, commandContext.time().now());
+      return new BackupWriter(control.dataSource()).write(backupFile, commandContext.time().now());
     } catch (SQLException | IOException e) {
       throw new LauncherException("The backup cannot be written: " + e.getMessage(), e);
     }
   }
 
   /** Replaces an earlier backup only after the new one is complete. */
-  private static void rename(Path unverifiedFile, Path file) {
+  private static void renameBackup(Path unverifiedFile, Path backupFile) {
     try {
       Files.move(
           unverifiedFile,
-          file,
+          backupFile,
           StandardCopyOption.ATOMIC_MOVE,
           StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
       throw new LauncherException(
           "The backup is in %s and cannot be renamed to %s: %s"
-              .formatted(unverifiedFile, file, e.getMessage()),
+              .formatted(unverifiedFile, backupFile, e.getMessage()),
           e);
     }
   }
 
-  private static InventoryVerification verify(Path file, CommandContext commandContext) {
-    try (BackupArchive archive = BackupArchive.open(file)) {
+  private static InventoryVerification verify(Path backupFile, CommandContext commandContext) {
+    try (BackupArchive archive = BackupArchive.open(backupFile)) {
       archive.verify();
       return BackupVerifier.verify(archive, commandContext);
     }
@@ -100,7 +100,7 @@ public final class BackupCommand implements LauncherCommand {
    * @param verification the result of the test restore; null if it was skipped
    */
   static String summary(
-      Path file, BackupManifest manifest, @Nullable InventoryVerification verification) {
+      Path backupFile, BackupManifest manifest, @Nullable InventoryVerification verification) {
     String chainStatus =
         manifest.chainHolds()
             ? "Every hash chain is intact"
@@ -114,7 +114,7 @@ public final class BackupCommand implements LauncherCommand {
     FAILOVER_SECRET_KEY, in another place.\
     """
         .formatted(
-            file,
+            backupFile,
             manifest.rowCount(),
             manifest.tables().size(),
             manifest.takenAt(),
@@ -129,16 +129,16 @@ public final class BackupCommand implements LauncherCommand {
 
   /** Only a warning, because a new term's event is recorded just after the term is stored. */
   private static String describeDifference(@Nullable InventoryVerification verification) {
-    Difference first = verification == null ? null : verification.first();
-    return first == null
+    Difference firstDifference = verification == null ? null : verification.first();
+    return firstDifference == null
         ? ""
         : """
 
         THE INVENTORY DOES NOT MATCH ITS EVENTS: %s is %s but was recorded as %s. This can happen briefly during a failover. Run ./failover verify-history to check again.\
         """
             .formatted(
-                first.path(),
-                Objects.requireNonNullElse(first.stored(), "absent"),
-                Objects.requireNonNullElse(first.told(), "absent"));
+                firstDifference.path(),
+                Objects.requireNonNullElse(firstDifference.stored(), "absent"),
+                Objects.requireNonNullElse(firstDifference.told(), "absent"));
   }
 }

@@ -34,12 +34,12 @@ final class BackupLoader {
 
   private final BackupArchive archive;
   private final BackupManifest manifest;
-  private final DataSource target;
+  private final DataSource targetDatabase;
 
-  BackupLoader(BackupArchive archive, DataSource target) {
+  BackupLoader(BackupArchive archive, DataSource targetDatabase) {
     this.archive = archive;
     this.manifest = archive.manifest();
-    this.target = target;
+    this.targetDatabase = targetDatabase;
   }
 
   /**
@@ -49,20 +49,20 @@ final class BackupLoader {
    *     verification fails
    */
   void load(Amendment amendment) throws SQLException, IOException {
-    requireEmpty();
+    requireEmptyDatabase();
     requireKnownVersion();
-    Flyway.configure().dataSource(target).target(manifest.schemaVersion()).load().migrate();
+    Flyway.configure().dataSource(targetDatabase).target(manifest.schemaVersion()).load().migrate();
     Transactions.run(
-        target,
+        targetDatabase,
         connection -> {
           loadTables(connection);
           amendment.amend(connection);
         });
-    verifyChain();
+    verifyHashChain();
   }
 
-  private void requireEmpty() throws SQLException {
-    try (Connection connection = target.getConnection()) {
+  private void requireEmptyDatabase() throws SQLException {
+    try (Connection connection = targetDatabase.getConnection()) {
       List<String> tables = new SchemaCatalog(connection).tables();
       if (!tables.isEmpty()) {
         throw new LauncherException(
@@ -75,7 +75,7 @@ final class BackupLoader {
   private void requireKnownVersion() {
     MigrationVersion backupVersion = MigrationVersion.fromVersion(manifest.schemaVersion());
     MigrationVersion newestVersion =
-        Arrays.stream(Flyway.configure().dataSource(target).load().info().all())
+        Arrays.stream(Flyway.configure().dataSource(targetDatabase).load().info().all())
             .map(MigrationInfo::getVersion)
             .filter(Objects::nonNull)
             .max(MigrationVersion::compareTo)
@@ -104,9 +104,9 @@ final class BackupLoader {
   private static void createPartitions(Connection connection, BackupManifest.Table table)
       throws SQLException {
     for (String partition : table.partitions()) {
-      String day = partition.substring(partition.length() - "YYYYMMDD".length());
+      String partitionDate = partition.substring(partition.length() - "YYYYMMDD".length());
       String partitionStart =
-          LocalDate.parse(day, DateTimeFormatter.BASIC_ISO_DATE)
+          LocalDate.parse(partitionDate, DateTimeFormatter.BASIC_ISO_DATE)
               .atStartOfDay(ZoneOffset.UTC)
               .toString();
       Sql.execute(
@@ -121,8 +121,8 @@ final class BackupLoader {
     String sql =
         "copy %s (%s) from stdin"
             .formatted(ArchiveWriter.quote(table.name()), ArchiveWriter.quote(table.columns()));
-    try (InputStream rows = archive.openRows(table)) {
-      long copiedRows = connection.unwrap(PGConnection.class).getCopyAPI().copyIn(sql, rows);
+    try (InputStream rowStream = archive.openRows(table)) {
+      long copiedRows = connection.unwrap(PGConnection.class).getCopyAPI().copyIn(sql, rowStream);
       if (copiedRows != table.rows()) {
         throw new LauncherException(
             "Row count mismatch in table %s: restored %,d of %,d."
@@ -142,8 +142,8 @@ final class BackupLoader {
     }
   }
 
-  private void verifyChain() throws SQLException {
-    HashChainReport report = StandaloneHistory.verify(target, null);
+  private void verifyHashChain() throws SQLException {
+    HashChainReport report = StandaloneHistory.verify(targetDatabase, null);
     if (report.intact() != manifest.chainHolds()
         || !report.ends().toString().equals(manifest.ends())) {
       throw new LauncherException(

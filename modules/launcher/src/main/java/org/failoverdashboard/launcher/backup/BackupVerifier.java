@@ -19,21 +19,21 @@ import org.flywaydb.core.Flyway;
 
 /** Verifies a backup by restoring it into a temporary PostgreSQL server. */
 final class BackupVerifier {
-  private static final String PASSWORD = "scratch";
+  private static final String SCRATCH_PASSWORD = "scratch";
 
   private BackupVerifier() {}
 
   /** Restores the backup there, verifies its chain and replays its inventory. */
   static InventoryVerification verify(BackupArchive archive, CommandContext commandContext) {
-    Path directory = StateDirectory.of(commandContext.repository(), "backup-scratch");
-    StateDirectory.lockAndClear(directory, "A backup verification");
+    Path scratchDirectory = StateDirectory.of(commandContext.repository(), "backup-scratch");
+    StateDirectory.lockAndClear(scratchDirectory, "A backup verification");
     PostgresServer server =
         new PostgresServer(
             PostgresSettings.of(
                     "scratch",
-                    directory.resolve("control"),
+                    scratchDirectory.resolve("control"),
                     PortAllocator.shared().next(),
-                    PASSWORD)
+                    SCRATCH_PASSWORD)
                 .with(Map.of("fsync", "off", "shared_buffers", "64MB", "max_wal_size", "1GB")),
             commandContext.time());
     try {
@@ -45,7 +45,7 @@ final class BackupVerifier {
       throw new LauncherException("The backup cannot be restored: " + e.getMessage(), e);
     } finally {
       server.stop(StopMode.IMMEDIATE);
-      FileOperations.remove(directory);
+      FileOperations.remove(scratchDirectory);
     }
   }
 

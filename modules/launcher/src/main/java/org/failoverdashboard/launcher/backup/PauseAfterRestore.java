@@ -30,7 +30,7 @@ final class PauseAfterRestore implements BackupLoader.Amendment {
       returning name\
       """;
 
-  private static final String PAUSE_SQL =
+  private static final String PAUSE_CLUSTERS_SQL =
       """
       update cluster
          set paused = true, paused_kind = ?, paused_by = ?, paused_at = ?, paused_reason = ?,
@@ -98,20 +98,20 @@ final class PauseAfterRestore implements BackupLoader.Amendment {
       update(connection, END_TIMED_PAUSES_SQL);
     }
     List<String> pausedClusters =
-        update(connection, PAUSE_SQL, ACTOR.kind(), ACTOR.name(), at, pauseReason);
+        update(connection, PAUSE_CLUSTERS_SQL, ACTOR.kind(), ACTOR.name(), at, pauseReason);
     recordEvents(at, "cluster.paused", pauseReason, pausedClusters);
-    List<String> failovers = update(connection, END_FAILOVERS_SQL, at, abandonReason);
-    recordEvents(at, "failover.abandoned", abandonReason, failovers);
+    List<String> abandonedFailovers = update(connection, END_FAILOVERS_SQL, at, abandonReason);
+    recordEvents(at, "failover.abandoned", abandonReason, abandonedFailovers);
     String endOperationsSql =
         END_OPERATIONS_SQL.formatted(
             manifest.hasColumn("operation", "successor") ? STARTED_CONDITION : "");
-    List<String> operations =
+    List<String> abandonedOperations =
         new ArrayList<>(
             update(connection, endOperationsSql, at, abandonReason, manifest.takenAt()));
     if (manifest.hasColumn("appointment", "ended_at")) {
-      operations.addAll(update(connection, END_APPOINTMENTS_SQL, at, abandonReason));
+      abandonedOperations.addAll(update(connection, END_APPOINTMENTS_SQL, at, abandonReason));
     }
-    recordEvents(at, "order.abandoned", abandonReason, operations);
+    recordEvents(at, "order.abandoned", abandonReason, abandonedOperations);
     if (manifest.hasColumn("region_move", "held")) {
       for (String moveId : update(connection, HOLD_MOVES_SQL)) {
         addEvent(

@@ -32,18 +32,18 @@ public final class RestoreCommand implements LauncherCommand {
 
   @Override
   public void run(CommandContext commandContext) {
-    Path file = backup.toAbsolutePath().normalize();
-    Path data = dataOption.resolve(commandContext);
+    Path backupFile = backup.toAbsolutePath().normalize();
+    Path dataDirectory = dataOption.resolve(commandContext);
     CliConsole console = commandContext.console();
-    try (BackupArchive archive = BackupArchive.open(file)) {
-      console.step("Verifying " + file, archive::verify);
-      StateDirectory.lock(data, "Failover Dashboard");
-      DashboardServerSettings settings = StartCommand.settings(data, commandContext);
+    try (BackupArchive archive = BackupArchive.open(backupFile)) {
+      console.step("Verifying " + backupFile, archive::verify);
+      StateDirectory.lock(dataDirectory, "Failover Dashboard");
+      DashboardServerSettings settings = StartCommand.settings(dataDirectory, commandContext);
       try (StagedControlDatabase control =
           StagedControlDatabase.open(settings, commandContext.time())) {
         console.step("Restoring", () -> restore(archive, control, commandContext));
       }
-      console.print(summary(archive.manifest()));
+      console.print(formatSummary(archive.manifest()));
     }
   }
 
@@ -64,7 +64,7 @@ public final class RestoreCommand implements LauncherCommand {
     }
   }
 
-  private static String summary(BackupManifest manifest) {
+  private static String formatSummary(BackupManifest manifest) {
     return """
     Restored as of %s: %,d rows, including %,d events. The history matches the backup.
     Every cluster is paused because its primary and term may be out of date. Check each

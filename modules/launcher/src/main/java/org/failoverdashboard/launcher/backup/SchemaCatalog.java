@@ -32,14 +32,14 @@ record SchemaCatalog(Connection connection) {
     }
     List<String> orderedTables = new ArrayList<>();
     while (!left.isEmpty()) {
-      String next =
+      String nextTable =
           left.stream()
               .filter(table ->
                   references.getOrDefault(table, List.of()).stream().noneMatch(left::contains))
               .findFirst()
               .orElseThrow(() -> new SQLException("tables refer to each other: " + left));
-      orderedTables.add(next);
-      left.remove(next);
+      orderedTables.add(nextTable);
+      left.remove(nextTable);
     }
     return orderedTables;
   }

@@ -24,17 +24,17 @@ final class BearerRestClient {
 
   private final BoundedHttpClient http;
   private final URI baseUri;
-  private final Path token;
+  private final Path tokenFile;
 
   /**
    * @param caFile a PEM file with additional CA certificates
    */
-  BearerRestClient(URI baseUri, Path token, Optional<Path> caFile) {
+  BearerRestClient(URI baseUri, Path tokenFile, Optional<Path> caFile) {
     this.http =
         BoundedHttpClient.create(
             TrustedCertificates.sslContext(caFile, "The certificate of " + baseUri), null);
     this.baseUri = baseUri;
-    this.token = token;
+    this.tokenFile = tokenFile;
   }
 
   /**
@@ -69,7 +69,7 @@ final class BearerRestClient {
     HttpRequest request =
         HttpRequest.newBuilder(baseUri.resolve(path))
             .timeout(REQUEST_TIMEOUT)
-            .header("Authorization", "Bearer " + Files.readString(token).strip())
+            .header("Authorization", "Bearer " + Files.readString(tokenFile).strip())
             .header("Accept", "application/json")
             .header("Content-Type", "application/json")
             .method(method, BodyPublishers.ofString(body))

@@ -29,14 +29,14 @@ public final class KubernetesServiceController {
   /** Services and endpoints are checked again after this many rounds, in case they were deleted. */
   private static final int FULL_CHECK_ROUNDS = 60;
 
-  private final BearerRestClient dashboard;
-  private final BearerRestClient kubernetes;
+  private final BearerRestClient dashboardClient;
+  private final BearerRestClient kubernetesClient;
   private final String namespace;
 
   /** The last route that was checked against Kubernetes, by cluster name. */
   private final Map<String, Route> verifiedRoutes = new HashMap<>();
 
-  private long round;
+  private long roundCount;
 
   /** Where a cluster's clients belong. It has no addresses if the cluster accepts no writes. */
   private record Route(String id, long term, String node, Set<InetAddress> addresses, int port) {}
@@ -50,8 +50,8 @@ public final class KubernetesServiceController {
   public KubernetesServiceController(
       URI dashboardUri, Path key, URI kubernetesUri, Path serviceAccountDirectory)
       throws IOException {
-    this.dashboard = new BearerRestClient(dashboardUri, key, Optional.empty());
-    this.kubernetes =
+    this.dashboardClient = new BearerRestClient(dashboardUri, key, Optional.empty());
+    this.kubernetesClient =
         new BearerRestClient(
             kubernetesUri,
             serviceAccountDirectory.resolve("token"),
@@ -61,14 +61,14 @@ public final class KubernetesServiceController {
 
   /** Runs until the process is terminated. */
   void runForever(CommandContext commandContext) {
-    Set<String> before = Set.of();
+    Set<String> lastMessages = Set.of();
     while (true) {
       Set<String> messages = new HashSet<>(reconcile());
-      Set<String> previousMessages = before;
+      Set<String> previousMessages = lastMessages;
       messages.stream()
           .filter(message -> !previousMessages.contains(message))
           .forEach(commandContext.console()::print);
-      before = messages;
+      lastMessages = messages;
 
       commandContext.pause(RECONCILE_INTERVAL);
     }
@@ -80,7 +80,7 @@ public final class KubernetesServiceController {
    * @return a message for each change or failure
    */
   public List<String> reconcile() {
-    if (++round % FULL_CHECK_ROUNDS == 0) {
+    if (++roundCount % FULL_CHECK_ROUNDS == 0) {
       verifiedRoutes.clear();
     }
     List<String> messages = new ArrayList<>();
@@ -105,8 +105,8 @@ public final class KubernetesServiceController {
           messages.add("Could not update the Service of %s: %s".formatted(name, clusterFailure));
         }
       }
-    } catch (IOException unavailable) {
-      messages.add("Cannot get the current primaries from Failover Dashboard: " + unavailable);
+    } catch (IOException fetchFailure) {
+      messages.add("Cannot get the current primaries from Failover Dashboard: " + fetchFailure);
     }
     return messages;
   }
@@ -118,19 +118,19 @@ public final class KubernetesServiceController {
   private static boolean acceptsWrites(JsonNode cluster) {
     for (JsonNode node : cluster.path("nodes")) {
       if (node.path("name").equals(cluster.path("primary"))) {
-        String state = node.path("state").asText();
+        String nodeState = node.path("state").asText();
         boolean primaryInMaintenance =
-            state.equals("MAINTENANCE")
+            nodeState.equals("MAINTENANCE")
                 && node.path("role").asText().equals("primary")
                 && node.hasNonNull("round_trip_ms");
-        return state.equals("PRIMARY") || primaryInMaintenance || node.hasNonNull("simulated");
+        return nodeState.equals("PRIMARY") || primaryInMaintenance || node.hasNonNull("simulated");
       }
     }
     return false;
   }
 
   private JsonNode fetchClusters(String path) throws IOException {
-    return dashboard
+    return dashboardClient
         .get(path)
         .orElseThrow(() -> new IOException(path + " was not found"))
         .path("clusters");
@@ -138,16 +138,16 @@ public final class KubernetesServiceController {
 
   /** Returns empty while the primary is unknown, which leaves the Service unchanged. */
   private static Optional<Route> route(JsonNode cluster, JsonNode nodes) throws IOException {
-    String id = cluster.path("id").asText();
+    String clusterId = cluster.path("id").asText();
     long term = cluster.path("term").asLong();
     if (cluster.at("/diagnosis/kind").asText().equals("FOLLOWING")) {
-      return Optional.of(new Route(id, term, "", Set.of(), 0));
+      return Optional.of(new Route(clusterId, term, "", Set.of(), 0));
     }
     for (JsonNode node : nodes) {
       if (node.path("name").equals(cluster.path("primary")) && acceptsWrites(cluster)) {
         return Optional.of(
             new Route(
-                id,
+                clusterId,
                 term,
                 node.path("name").asText(),
                 Set.copyOf(List.of(InetAddress.getAllByName(node.path("host").asText()))),
@@ -160,13 +160,13 @@ public final class KubernetesServiceController {
   /** Stops routing to a standby cluster. Returns false if that must be retried. */
   private boolean withdraw(String cluster, Route route, List<String> messages) throws IOException {
     String name = PrimaryService.name(cluster);
-    String path = slicesPath() + "/" + name;
-    Optional<ObjectNode> next =
-        kubernetes
-            .get(path)
+    String slicePath = slicesPath() + "/" + name;
+    Optional<ObjectNode> withdrawnSlice =
+        kubernetesClient
+            .get(slicePath)
             .flatMap(slice -> PrimaryEndpoint.withdrawnCopy(slice, route.id(), route.term()));
-    if (next.isPresent()) {
-      if (!kubernetes.modify("PUT", path, next.get())) {
+    if (withdrawnSlice.isPresent()) {
+      if (!kubernetesClient.modify("PUT", slicePath, withdrawnSlice.get())) {
         return false;
       }
       messages.add(
@@ -177,33 +177,33 @@ public final class KubernetesServiceController {
 
   /** Routes the Service to the primary. Returns false if that must be retried. */
   private boolean apply(String cluster, Route route, List<String> messages) throws IOException {
-    String name = PrimaryService.name(cluster);
-    JsonNode service = getOrCreateService(name);
-    Optional<JsonNode> slice = kubernetes.get(slicesPath() + "/" + name);
+    String serviceName = PrimaryService.name(cluster);
+    JsonNode service = getOrCreateService(serviceName);
+    Optional<JsonNode> slice = kubernetesClient.get(slicesPath() + "/" + serviceName);
     Optional<JsonNode> managedSlice = slice.filter(PrimaryEndpoint::isManaged);
     Optional<String> conflict = PrimaryService.findConflict(service, managedSlice.isPresent());
     if (conflict.isPresent()) {
       messages.add(conflict.get());
       // A slice that is no longer updated would route to a former primary after a failover.
       return managedSlice.isEmpty()
-          || kubernetes.modify(
+          || kubernetesClient.modify(
               "DELETE",
-              slicesPath() + "/" + name,
+              slicesPath() + "/" + serviceName,
               PrimaryEndpoint.deleteOptionsFor(managedSlice.get()));
     }
     InetAddress address = PrimaryService.chooseAddress(service, route.addresses());
     PrimaryEndpoint endpoint =
         new PrimaryEndpoint(cluster, route.id(), route.term(), route.node(), address, route.port());
-    boolean outdated = slice.filter(endpoint::isUpToDate).isEmpty();
+    boolean sliceOutdated = slice.filter(endpoint::isUpToDate).isEmpty();
     // Even an unusable address is written, because it replaces that of the former primary.
-    if (outdated && !write(endpoint, slice)) {
+    if (sliceOutdated && !writeSlice(endpoint, slice)) {
       return false;
     }
     if (!PrimaryService.supports(service, address)) {
       messages.add(
           "%s cannot route to %s, which has only an %s address. Add that family to the Service's ipFamilies, or change the node's host."
-              .formatted(name, route.node(), PrimaryService.family(address)));
-    } else if (outdated) {
+              .formatted(serviceName, route.node(), PrimaryService.family(address)));
+    } else if (sliceOutdated) {
       messages.add(endpoint.toString());
     }
     return true;
@@ -211,27 +211,27 @@ public final class KubernetesServiceController {
 
   private JsonNode getOrCreateService(String name) throws IOException {
     String servicesPath = "/api/v1/namespaces/" + namespace + "/services";
-    Optional<JsonNode> service = kubernetes.get(servicesPath + "/" + name);
+    Optional<JsonNode> service = kubernetesClient.get(servicesPath + "/" + name);
     if (service.isEmpty()) {
-      kubernetes.modify("POST", servicesPath, PrimaryService.create(name));
-      service = kubernetes.get(servicesPath + "/" + name);
+      kubernetesClient.modify("POST", servicesPath, PrimaryService.create(name));
+      service = kubernetesClient.get(servicesPath + "/" + name);
     }
     return service.orElseThrow(() -> new IOException(name + " was deleted after its creation"));
   }
 
   /** Returns false if the write must be retried in the next round. */
-  private boolean write(PrimaryEndpoint primaryEndpoint, Optional<JsonNode> slice)
+  private boolean writeSlice(PrimaryEndpoint primaryEndpoint, Optional<JsonNode> slice)
       throws IOException {
 
     if (slice.isEmpty()) {
-      return kubernetes.modify("POST", slicesPath(), primaryEndpoint.newSlice());
+      return kubernetesClient.modify("POST", slicesPath(), primaryEndpoint.newSlice());
     }
     String slicePath = slicesPath() + "/" + primaryEndpoint.serviceName();
     if (primaryEndpoint.hasDifferentAddressType(slice.get())) {
-      kubernetes.modify("DELETE", slicePath, PrimaryEndpoint.deleteOptionsFor(slice.get()));
+      kubernetesClient.modify("DELETE", slicePath, PrimaryEndpoint.deleteOptionsFor(slice.get()));
       return false;
     }
-    return kubernetes.modify("PUT", slicePath, primaryEndpoint.replacementFor(slice.get()));
+    return kubernetesClient.modify("PUT", slicePath, primaryEndpoint.replacementFor(slice.get()));
   }
 
   private String slicesPath() {

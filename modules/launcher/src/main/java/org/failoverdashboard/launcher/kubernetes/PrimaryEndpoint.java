@@ -71,7 +71,7 @@ record PrimaryEndpoint(
 
   /** Whether the slice already routes to this primary or to a newer one. */
   boolean isUpToDate(JsonNode slice) {
-    int comparison = compare(slice, id, term);
+    int comparison = compareClusterAndTerm(slice, id, term);
     ObjectNode desiredSlice = newSlice();
     return comparison > 0
         || comparison == 0
@@ -81,7 +81,7 @@ record PrimaryEndpoint(
   }
 
   /** Positive if the slice was written for a later term or a later cluster of the same name. */
-  private static int compare(JsonNode slice, String id, long term) {
+  private static int compareClusterAndTerm(JsonNode slice, String id, long term) {
     JsonNode annotations = slice.path("metadata").path("annotations");
     int comparison = annotations.path(CLUSTER).asText().compareTo(id);
     return comparison != 0
@@ -98,23 +98,25 @@ record PrimaryEndpoint(
    * term.
    */
   static Optional<ObjectNode> withdrawnCopy(JsonNode slice, String id, long term) {
-    if (!isManaged(slice) || compare(slice, id, term) >= 0) {
+    if (!isManaged(slice) || compareClusterAndTerm(slice, id, term) >= 0) {
       return Optional.empty();
     }
-    ObjectNode next = slice.deepCopy();
-    next.withObject("/metadata/annotations")
+    ObjectNode updatedSlice = slice.deepCopy();
+    updatedSlice
+        .withObject("/metadata/annotations")
         .put(CLUSTER, id)
         .put(TERM_ANNOTATION, Long.toString(term));
-    next.path("endpoints")
+    updatedSlice
+        .path("endpoints")
         .forEach(endpoint -> endpoint.withObject("conditions").put("ready", false));
-    return Optional.of(next);
+    return Optional.of(updatedSlice);
   }
 
   /** Returns a replacement that Kubernetes rejects if the slice has changed since it was read. */
   ObjectNode replacementFor(JsonNode slice) {
-    ObjectNode next = newSlice();
-    next.withObject("metadata").put("resourceVersion", resourceVersion(slice));
-    return next;
+    ObjectNode updatedSlice = newSlice();
+    updatedSlice.withObject("metadata").put("resourceVersion", resourceVersion(slice));
+    return updatedSlice;
   }
 
   /** The address type is immutable, so a change requires a new slice. */
@@ -124,10 +126,10 @@ record PrimaryEndpoint(
 
   /** Returns options that delete the slice only if it is unchanged. */
   static ObjectNode deleteOptionsFor(JsonNode slice) {
-    ObjectNode options =
+    ObjectNode deleteOptions =
         JSON.createObjectNode().put("apiVersion", "v1").put("kind", "DeleteOptions");
-    options.withObject("preconditions").put("resourceVersion", resourceVersion(slice));
-    return options;
+    deleteOptions.withObject("preconditions").put("resourceVersion", resourceVersion(slice));
+    return deleteOptions;
   }
 
   private static String resourceVersion(JsonNode slice) {

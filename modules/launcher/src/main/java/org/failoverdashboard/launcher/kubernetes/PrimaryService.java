@@ -21,14 +21,14 @@ final class PrimaryService {
 
   /** A Service name must start with a letter and fit into one DNS label. */
   static String name(String cluster) {
-    String name = "postgres-" + cluster;
-    if (name.length() <= MAX_NAME_LENGTH) {
-      return name;
+    String serviceName = "postgres-" + cluster;
+    if (serviceName.length() <= MAX_NAME_LENGTH) {
+      return serviceName;
     }
     CRC32 checksum = new CRC32();
     checksum.update(cluster.getBytes(StandardCharsets.UTF_8));
-    String suffix = "-%08x".formatted(checksum.getValue());
-    return name.substring(0, MAX_NAME_LENGTH - suffix.length()) + suffix;
+    String checksumSuffix = "-%08x".formatted(checksum.getValue());
+    return serviceName.substring(0, MAX_NAME_LENGTH - checksumSuffix.length()) + checksumSuffix;
   }
 
   static ObjectNode create(String name) {
@@ -52,10 +52,10 @@ final class PrimaryService {
    * @param hasManagedSlice identifies Services of earlier releases, which have no label
    */
   static Optional<String> findConflict(JsonNode service, boolean hasManagedSlice) {
-    String name = service.at("/metadata/name").asText();
+    String serviceName = service.at("/metadata/name").asText();
     if (!service.at("/spec/selector").isEmpty() || service.path("spec").has("externalName")) {
       return Optional.of(
-          name
+          serviceName
               + " has a selector or an external name, so it routes clients to other servers. Delete that Service.");
     }
     return hasManagedSlice
@@ -67,7 +67,7 @@ final class PrimaryService {
         ? Optional.empty()
         : Optional.of(
             "%s was not created by Failover Dashboard. Delete it, or label it %s=%s."
-                .formatted(name, MANAGED_BY_LABEL, MANAGED_BY_VALUE));
+                .formatted(serviceName, MANAGED_BY_LABEL, MANAGED_BY_VALUE));
   }
 
   /**
@@ -75,18 +75,18 @@ final class PrimaryService {
    * agree.
    */
   static InetAddress chooseAddress(JsonNode service, Collection<InetAddress> addresses) {
-    String first = service.at("/spec/ipFamilies/0").asText();
+    String preferredFamily = service.at("/spec/ipFamilies/0").asText();
     return addresses.stream()
         .min(
-            Comparator.comparing((InetAddress address) -> !family(address).equals(first))
+            Comparator.comparing((InetAddress address) -> !family(address).equals(preferredFamily))
                 .thenComparing(InetAddress::getHostAddress))
         .orElseThrow();
   }
 
   /** kube-proxy ignores endpoints of an address family that the Service does not have. */
   static boolean supports(JsonNode service, InetAddress address) {
-    JsonNode families = service.at("/spec/ipFamilies");
-    return families.valueStream().map(JsonNode::asText).anyMatch(family(address)::equals);
+    JsonNode ipFamilies = service.at("/spec/ipFamilies");
+    return ipFamilies.valueStream().map(JsonNode::asText).anyMatch(family(address)::equals);
   }
 
   static String family(InetAddress address) {

@@ -83,7 +83,7 @@ class AddCommandOutputTest {
   }
 
   @Test
-  void blockedCommitsDoNotPreventFailover() throws JsonProcessingException {
+  void blockedCommitsFindingStillPredictsFailover() throws JsonProcessingException {
     assertThat(report("false", NO_REWIND_FINDING.replace("LONG_WAY_BACK", "HOLDS_WRITES_UP")))
         .contains("billing would fail over, but commits would then block.");
   }

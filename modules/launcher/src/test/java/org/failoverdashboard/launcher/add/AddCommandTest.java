@@ -159,7 +159,7 @@ class AddCommandTest {
   }
 
   @Test
-  void nothingIsAddedWhileAServerIsMissing() {
+  void clusterIsNotAddedWhileServerIsMissing() {
     responses.put("POST /clusters/discover", DISCOVERY_JSON.formatted(false));
 
     assertThatThrownBy(this::runAdd)
@@ -190,7 +190,7 @@ class AddCommandTest {
   }
 
   @Test
-  void loseNothingEnablesSynchronousReplication() {
+  void loseNothingOptionEnablesSynchronousReplication() {
     responses.put("GET /clusters/billing/lose-nothing", "{\"summary\":\"Commits wait.\"}");
     responses.put("GET /inventory", INVENTORY_JSON);
     String[] bothOptions = {"--lose-nothing", "on", "--automatic", "on"};
@@ -226,7 +226,7 @@ class AddCommandTest {
   }
 
   @Test
-  void loseNothingRequiresPrimary() {
+  void loseNothingOptionRequiresPrimary() {
     responses.put("GET /inventory", INVENTORY_JSON);
     responses.put("GET /clusters/billing/status", "{\"diagnosis\":{\"kind\":\"PRIMARY_DEAD\"}}");
 
@@ -278,7 +278,7 @@ class AddCommandTest {
 
   /** What may be lost from now on goes before what might be lost then. */
   @Test
-  void loseNothingOffRestoresPreviousSettings() {
+  void disablingLoseNothingOptionRestoresPreviousSettings() {
     responses.put("GET /inventory", INVENTORY_JSON);
     responses.put("DELETE /clusters/billing/lose-nothing", "{\"changes\":[]}");
 

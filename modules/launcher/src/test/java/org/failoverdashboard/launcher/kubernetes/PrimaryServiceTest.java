@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class PrimaryServiceTest {
   @ParameterizedTest
   @CsvSource({"IPv4, 203.0.113.4", "IPv6, 2001:db8::4"})
-  void choosesAnAddressOfTheServicesFamily(String family, String expected) {
+  void choosesAddressMatchingServicesIpFamily(String family, String expected) {
     ObjectNode service = PrimaryService.create("postgres-billing");
     service.withObject("spec").withArray("ipFamilies").add(family);
     List<InetAddress> addresses =

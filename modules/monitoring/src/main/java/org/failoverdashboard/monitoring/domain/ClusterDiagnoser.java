@@ -46,10 +46,10 @@ public final class ClusterDiagnoser {
   public static Diagnosis diagnose(ClusterObservations observations, long nowNanos) {
     NodeObservations primary = observations.primary().orElse(null);
     if (primary == null) {
-      return withoutPublishedPrimary(observations);
+      return diagnoseWithoutPrimary(observations);
     }
     List<NodeObservations> otherWriters = SuccessorDetector.otherWritableNodes(observations);
-    String name = primary.node().name();
+    String primaryName = primary.node().name();
     Diagnosis diagnosis =
         primary.acceptsWrites() && !otherWriters.isEmpty()
             ? createDiagnosis(
@@ -65,8 +65,8 @@ public final class ClusterDiagnoser {
     String successorNote =
         successor == null
             ? SuccessorDetector.whyNoSuccessor(observations)
-            : "; %s has replaced %s as the primary".formatted(successor.node().name(), name)
-                + (otherWriters.isEmpty() ? SILENT_SUCCESSOR_SUFFIX.formatted(name) : "");
+            : "; %s has replaced %s as the primary".formatted(successor.node().name(), primaryName)
+                + (otherWriters.isEmpty() ? SILENT_SUCCESSOR_SUFFIX.formatted(primaryName) : "");
     return new Diagnosis(
         diagnosis.kind(), diagnosis.primary(), diagnosis.evidence() + successorNote);
   }
@@ -98,7 +98,7 @@ public final class ClusterDiagnoser {
         .orElseGet(() -> diagnoseUnusable(observations, primary, nowNanos));
   }
 
-  private static Diagnosis withoutPublishedPrimary(ClusterObservations observations) {
+  private static Diagnosis diagnoseWithoutPrimary(ClusterObservations observations) {
     List<NodeObservations> writableNodes = SuccessorDetector.otherWritableNodes(observations);
     if (writableNodes.size() > 1) {
       return createDiagnosis(
@@ -131,11 +131,11 @@ public final class ClusterDiagnoser {
    * cluster.
    */
   private static Optional<NodeObservations> findExternalFollower(ClusterObservations observations) {
-    boolean standbys =
+    boolean allStandbys =
         observations.nodes().stream()
             .allMatch(node -> node.lastKnown().filter(ServerState::inRecovery).isPresent());
     return observations.nodes().stream()
-        .filter(node -> standbys && WitnessSelector.isStreaming(node))
+        .filter(node -> allStandbys && WitnessSelector.isStreaming(node))
         .filter(node -> upstreamAddress(node) != null)
         .filter(node ->
             observations.nodes().stream().noneMatch(it -> hasAddress(it, upstreamAddress(node))))
@@ -161,14 +161,14 @@ public final class ClusterDiagnoser {
       NodeObservations primary,
       ServerState state,
       long nowNanos) {
-    String name = primary.node().name();
+    String primaryName = primary.node().name();
     if (state.inRecovery()) {
       return createDiagnosis(
-          Kind.NO_PRIMARY, primary, name + " is the published primary but is in recovery");
+          Kind.NO_PRIMARY, primary, primaryName + " is the published primary but is in recovery");
     }
     if (state.readOnly()) {
       return createDiagnosis(
-          Kind.NO_PRIMARY, primary, name + " is the published primary but is read-only");
+          Kind.NO_PRIMARY, primary, primaryName + " is the published primary but is read-only");
     }
     WriteStallDetector.Stall stall =
         WriteStallDetector.of(observations, primary, nowNanos).orElse(null);
@@ -181,7 +181,7 @@ public final class ClusterDiagnoser {
             .toList();
     if (!unfencedPrimaries.isEmpty()) {
       return createDiagnosis(
-          Kind.TWO_PRIMARIES, primary, unfencedPrimaryEvidence(name, unfencedPrimaries));
+          Kind.TWO_PRIMARIES, primary, unfencedPrimaryEvidence(primaryName, unfencedPrimaries));
     }
     List<NodeObservations> missingStandbys =
         observations.others().stream().filter(node -> !WitnessSelector.isStreaming(node)).toList();
@@ -189,11 +189,11 @@ public final class ClusterDiagnoser {
       return createDiagnosis(
           Kind.DEGRADED, primary, "not streaming: " + joinNames(missingStandbys));
     }
-    String standbys =
+    String standbysNote =
         observations.others().isEmpty()
             ? " and has no standby"
             : ", and all standbys are streaming";
-    return createDiagnosis(Kind.HEALTHY, primary, name + " accepts writes" + standbys);
+    return createDiagnosis(Kind.HEALTHY, primary, primaryName + " accepts writes" + standbysNote);
   }
 
   private static String unfencedPrimaryEvidence(
@@ -227,12 +227,12 @@ public final class ClusterDiagnoser {
       return createDiagnosis(
           Kind.PRIMARY_DEAD, primary, primary.node().name() + " " + failure.detail());
     }
-    String description = primary.node().name() + " " + failure.kind().description();
+    String failureText = primary.node().name() + " " + failure.kind().description();
     return switch (failure.kind().meaning()) {
-      case ALIVE -> createDiagnosis(Kind.PRIMARY_REJECTING, primary, description);
-      case UNKNOWN -> createDiagnosis(Kind.PRIMARY_SUSPECTED, primary, description);
-      case DEAD_AT_ONCE -> diagnoseRefused(observations, primary, description, nowNanos);
-      case DEAD_AFTER_SILENCE -> diagnoseUnresponsive(observations, primary, description, nowNanos);
+      case ALIVE -> createDiagnosis(Kind.PRIMARY_REJECTING, primary, failureText);
+      case UNKNOWN -> createDiagnosis(Kind.PRIMARY_SUSPECTED, primary, failureText);
+      case DEAD_AT_ONCE -> diagnoseRefused(observations, primary, failureText, nowNanos);
+      case DEAD_AFTER_SILENCE -> diagnoseUnresponsive(observations, primary, failureText, nowNanos);
     };
   }
 
@@ -246,15 +246,15 @@ public final class ClusterDiagnoser {
       String description,
       long nowNanos) {
     Diagnosis witnessDiagnosis = evaluateWitnesses(observations, primary, description, List.of());
-    long limit = observations.cluster().policy().silenceLimit().toNanos();
+    long timeoutNanos = observations.cluster().policy().silenceLimit().toNanos();
     if (witnessDiagnosis.kind() == Kind.PRIMARY_DEAD
-        && resetsAfterRecentError(primary, nowNanos - limit)) {
+        && resetsAfterRecentError(primary, nowNanos - timeoutNanos)) {
       return createDiagnosis(
           Kind.PRIMARY_SUSPECTED,
           primary,
           description + "; it responded a moment ago, checking again");
     }
-    if (nowNanos - primary.unusableSince().orElse(nowNanos) >= limit) {
+    if (nowNanos - primary.unusableSince().orElse(nowNanos) >= timeoutNanos) {
       return witnessDiagnosis;
     }
     if (witnessDiagnosis.kind() == Kind.PRIMARY_UNREACHABLE) {

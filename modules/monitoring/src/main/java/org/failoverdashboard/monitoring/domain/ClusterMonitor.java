@@ -52,7 +52,7 @@ public final class ClusterMonitor {
   private record Known(ClusterObservations seen, ClusterView view, long validUntilNanos) {}
 
   /** Older observations are re-evaluated, because they may become stale and lag grows. */
-  private static final Duration REEVALUATION_AGE = Duration.ofMillis(1_500);
+  private static final Duration REEVALUATE_AFTER = Duration.ofMillis(1_500);
 
   private final MonitoringListener monitoringListener;
   private final Consumer<ClusterObservations> keepaliveRequester;
@@ -66,7 +66,7 @@ public final class ClusterMonitor {
   private volatile Known known;
 
   private volatile boolean closed;
-  private volatile boolean localCopy;
+  private volatile boolean usingLocalInventory;
 
   /** Creates an instance that requests no keepalives. */
   public ClusterMonitor(Cluster cluster, MonitoringListener monitoringListener, Time time) {
@@ -119,20 +119,20 @@ public final class ClusterMonitor {
   }
 
   public void observed(Observation observation) {
-    update(observations -> {
+    updateObservations(observations -> {
       if (!observation.node().equals(observations.cluster().primary())) {
-        ClusterObservations after = observations.after(observation);
+        ClusterObservations newObservations = observations.after(observation);
         long atNanos = observation.atNanos();
         lag.recordStandby(
-            after, observation.node(), atNanos, lsn -> lagTracker.lagOf(lsn, atNanos));
-        return after;
+            newObservations, observation.node(), atNanos, lsn -> lagTracker.lagOf(lsn, atNanos));
+        return newObservations;
       }
-      ClusterObservations after = verifier.afterProbe(observations, observation);
-      if (after.primaryDataReplaced()) {
+      ClusterObservations newObservations = verifier.afterProbe(observations, observation);
+      if (newObservations.primaryDataReplaced()) {
         lagTracker.clear();
         lag.clear();
       }
-      after
+      newObservations
           .primary()
           .flatMap(NodeObservations::current)
           .filter(state -> !state.inRecovery())
@@ -140,7 +140,7 @@ public final class ClusterMonitor {
             lagTracker.record(state.position(), observation.atNanos());
             lag.recordPrimary(state.position(), observation.atNanos());
           });
-      return after;
+      return newObservations;
     });
   }
 
@@ -162,37 +162,37 @@ public final class ClusterMonitor {
             .node(node)
             .filter(it -> !Objects.equals(it.writes().connectFailure(), failure))
             .isPresent()) {
-      update(observations -> observations.connectChecked(node, failure));
+      updateObservations(observations -> observations.connectChecked(node, failure));
     }
   }
 
   /** Records the result of a test write. */
   public void recordWriteCheck(NodeId node, @Nullable WriteCheck check) {
-    update(observations -> observations.withWriteCheck(node, check));
+    updateObservations(observations -> observations.withWriteCheck(node, check));
   }
 
   /** Records that a standby was seen streaming from the given address. */
   public void recordStreaming(NodeId standby, HostPort from) {
-    update(observations -> observations.withStreaming(standby, from, time.nanoTime()));
+    updateObservations(observations -> observations.withStreaming(standby, from, time.nanoTime()));
   }
 
   /** Sets the recorded former primaries. Called often, but they rarely change. */
   public void setFormerPrimaries(Set<NodeId> nodes) {
     if (!nodes.equals(known.seen().replaced())) {
-      update(observations -> observations.withFormerPrimaries(nodes));
+      updateObservations(observations -> observations.withFormerPrimaries(nodes));
     }
   }
 
   public void setRejoinFailures(List<RejoinFailure> failures) {
     if (!failures.equals(observations().rejoinFailures())) {
-      update(observations -> observations.withRejoinFailures(failures));
+      updateObservations(observations -> observations.withRejoinFailures(failures));
     }
   }
 
   /** Sets whether the cluster is managed externally. */
   public void setExternallyManaged(boolean externallyManaged) {
     if (externallyManaged != known.seen().ledElsewhere()) {
-      update(observations -> observations.withExternalManagement(externallyManaged));
+      updateObservations(observations -> observations.withExternalManagement(externallyManaged));
     }
   }
 
@@ -200,15 +200,15 @@ public final class ClusterMonitor {
    * Sets whether the cluster comes from the local inventory copy, whose primary needs confirmation.
    */
   public void setLocalCopy(boolean value) {
-    if (value != localCopy) {
-      localCopy = value;
-      update(observations -> observations);
+    if (value != usingLocalInventory) {
+      usingLocalInventory = value;
+      updateObservations(observations -> observations);
     }
   }
 
   /** Records a node's timeline history. */
   public void recordHistory(NodeId node, TimelineHistory history) {
-    update(observations -> observations.withHistory(node, history));
+    updateObservations(observations -> observations.withHistory(node, history));
   }
 
   /** Applies a change of the inventory or of the published primary. */
@@ -216,7 +216,7 @@ public final class ClusterMonitor {
     if (cluster.equals(known.seen().cluster())) {
       return;
     }
-    update(observations -> {
+    updateObservations(observations -> {
       if (!Objects.equals(cluster.primary(), observations.cluster().primary())) {
         lagTracker.clear();
         lag.clear();
@@ -250,7 +250,7 @@ public final class ClusterMonitor {
     return observations.nodes().stream()
         .anyMatch(node ->
             node.current().isEmpty()
-                || node.stale(REEVALUATION_AGE, nowNanos)
+                || node.stale(REEVALUATE_AFTER, nowNanos)
                 || hasWriteProblem(node.writes()));
   }
 
@@ -269,7 +269,7 @@ public final class ClusterMonitor {
     if (primaryResponds && buildView(observations, diagnosis, before).equals(before)) {
       return;
     }
-    publish(observations);
+    publishObservations(observations);
   }
 
   public ClusterObservations observations() {
@@ -307,16 +307,16 @@ public final class ClusterMonitor {
     return known.view();
   }
 
-  private void update(UnaryOperator<ClusterObservations> change) {
+  private void updateObservations(UnaryOperator<ClusterObservations> change) {
     updateLock.lock();
     try {
-      publish(change.apply(known.seen()));
+      publishObservations(change.apply(known.seen()));
     } finally {
       updateLock.unlock();
     }
   }
 
-  private void publish(ClusterObservations newObservations) {
+  private void publishObservations(ClusterObservations newObservations) {
     long now = time.nanoTime();
     Diagnosis diagnosis = ClusterDiagnoser.diagnose(newObservations, now);
     ClusterObservations observations =
@@ -348,7 +348,7 @@ public final class ClusterMonitor {
                 NodeViewFactory.view(
                     observations, node, lagTracker, previous.get(node.node().id()), nowNanos, now))
             .map(view ->
-                localCopy
+                usingLocalInventory
                     ? PrimaryConfirmation.apply(
                         observations, view, previous.get(view.id()), nowNanos)
                     : view)
@@ -375,11 +375,11 @@ public final class ClusterMonitor {
    * was added paused has no published primary, so clients go to its only writable node.
    */
   private static @Nullable NodeId routingOverride(ClusterObservations observations) {
-    List<NodeObservations> writers = SuccessorDetector.otherWritableNodes(observations);
-    boolean unpublished =
+    List<NodeObservations> writableNodes = SuccessorDetector.otherWritableNodes(observations);
+    boolean pausedWithoutPrimary =
         observations.cluster().primary() == null && observations.cluster().paused();
-    return unpublished && observations.complete() && writers.size() == 1
-        ? writers.getFirst().node().id()
+    return pausedWithoutPrimary && observations.complete() && writableNodes.size() == 1
+        ? writableNodes.getFirst().node().id()
         : observations.successor();
   }
 

@@ -65,20 +65,20 @@ public final class ConnectionProbe {
         }
       }
     } finally {
-      closeIdle();
+      closeIdleSession();
     }
   }
 
   private void connect(NodeObservations before) throws InterruptedException {
     try {
       NodeMonitor.Session newSession = server.open();
-      closeIdle();
+      closeIdleSession();
       idleSession = newSession;
       lastAttemptFailed = false;
       monitor.recordConnectResult(node, null);
       if (monitor.observations().nodes().size() == 1) {
         // Without a standby there is no failover that needs the evidence.
-        closeIdle();
+        closeIdleSession();
       }
     } catch (NodeException failure) {
       onFailure(failure, before);
@@ -88,19 +88,19 @@ public final class ConnectionProbe {
   private void onFailure(NodeException failure, NodeObservations before) {
     if (failure.kind().mayBeShutdown()) {
       onShutdown.run();
-      closeIdle();
+      closeIdleSession();
       return;
     }
     // An attempt that overlapped an outage says nothing about the server as it is now.
-    boolean relevant =
+    boolean failureRelevant =
         failure.kind() != FailureKind.NO_PASSWORD
             && respondingNode()
                 .filter(now -> Objects.equals(now.comeback(), before.comeback()))
                 .isPresent();
-    if (relevant && lastAttemptFailed) {
+    if (failureRelevant && lastAttemptFailed) {
       monitor.recordConnectResult(node, new ProbeResult.Failed(failure.kind(), failure.detail()));
     }
-    lastAttemptFailed = relevant;
+    lastAttemptFailed = failureRelevant;
   }
 
   private void pause(Duration duration) throws InterruptedException {
@@ -113,7 +113,7 @@ public final class ConnectionProbe {
       session.awaitDisconnect(duration);
     } catch (NodeException disconnect) {
       evidence.recordSessionEnd(disconnect.exit(), time.nanoTime());
-      closeIdle();
+      closeIdleSession();
       time.sleep(probeInterval());
     }
   }
@@ -125,11 +125,11 @@ public final class ConnectionProbe {
         .flatMap(NodeObservations::failure)
         .filter(it -> it.kind().mayBeShutdown())
         .isPresent()) {
-      closeIdle();
+      closeIdleSession();
     }
   }
 
-  private void closeIdle() {
+  private void closeIdleSession() {
     if (idleSession != null) {
       idleSession.close();
       idleSession = null;

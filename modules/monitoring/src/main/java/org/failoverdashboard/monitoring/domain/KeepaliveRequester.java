@@ -83,7 +83,7 @@ public final class KeepaliveRequester {
   private final Map<NodeId, Long> requestedAtNanos = new ConcurrentHashMap<>();
 
   /** The externally managed clusters. */
-  private final Set<ClusterId> externallyManaged = ConcurrentHashMap.newKeySet();
+  private final Set<ClusterId> externallyManagedClusters = ConcurrentHashMap.newKeySet();
 
   /** The administrator's own setting on each standby that has one. */
   private final Map<NodeId, String> originalTimeouts = new ConcurrentHashMap<>();
@@ -96,9 +96,9 @@ public final class KeepaliveRequester {
   /** Sets whether the cluster is managed externally, in which case no new check is started. */
   public void setExternallyManaged(ClusterId cluster, boolean managed) {
     if (managed) {
-      externallyManaged.add(cluster);
+      externallyManagedClusters.add(cluster);
     } else {
-      externallyManaged.remove(cluster);
+      externallyManagedClusters.remove(cluster);
     }
   }
 
@@ -109,7 +109,7 @@ public final class KeepaliveRequester {
       restoreTimeout(observations);
       return;
     }
-    if (externallyManaged.contains(observations.cluster().id())) {
+    if (externallyManagedClusters.contains(observations.cluster().id())) {
       return;
     }
     long now = time.nanoTime();
@@ -123,12 +123,12 @@ public final class KeepaliveRequester {
               if (restartsTimer) {
                 requestKeepalive(observations.cluster().id(), standby, maxWait, Duration.ZERO);
               } else {
-                Duration elapsed = sinceLastMessage(observations.cluster().id(), standby);
+                Duration sinceLastMessage = sinceLastMessage(observations.cluster().id(), standby);
                 requestKeepalive(
                     observations.cluster().id(),
                     standby,
                     maxWait.plus(CLOCK_CHECK_ALLOWANCE),
-                    elapsed);
+                    sinceLastMessage);
               }
             });
       }
@@ -146,13 +146,13 @@ public final class KeepaliveRequester {
   /** Estimates the last message's age at the reload, three round trips after this probe. */
   private Duration sinceLastMessage(ClusterId cluster, Node standby) throws InterruptedException {
     long startNanos = time.nanoTime();
-    Duration age =
+    Duration messageAge =
         standbys
             .probe(cluster, standby)
             .map(ServerState::receiver)
             .map(ServerState.Receiver::lastMessageAge)
             .orElse(Duration.ZERO);
-    return age.plus(Duration.ofNanos(time.nanoTime() - startNanos).multipliedBy(3));
+    return messageAge.plus(Duration.ofNanos(time.nanoTime() - startNanos).multipliedBy(3));
   }
 
   /** Restores the timeout on each responding standby, once the primary responds again. */
@@ -177,8 +177,8 @@ public final class KeepaliveRequester {
   }
 
   private boolean tryStartRequest(NodeId standby, long now) {
-    Long before = requestedAtNanos.get(standby);
-    if (before != null && now - before < MIN_REQUEST_INTERVAL.toNanos()) {
+    Long lastRequestNanos = requestedAtNanos.get(standby);
+    if (lastRequestNanos != null && now - lastRequestNanos < MIN_REQUEST_INTERVAL.toNanos()) {
       return false;
     }
     requestedAtNanos.put(standby, now);
@@ -236,8 +236,8 @@ public final class KeepaliveRequester {
   private boolean awaitKeepalive(ClusterId cluster, Node standby, Duration timeout)
       throws InterruptedException {
     long startNanos = time.nanoTime();
-    long limit = timeout.multipliedBy(2).toNanos();
-    while (time.nanoTime() - startNanos < limit) {
+    long maxWaitNanos = timeout.multipliedBy(2).toNanos();
+    while (time.nanoTime() - startNanos < maxWaitNanos) {
       time.sleep(untilNextProbe(timeout.minusNanos(time.nanoTime() - startNanos)));
       Duration elapsed = Duration.ofNanos(time.nanoTime() - startNanos);
       Optional<Duration> lastMessageAge =

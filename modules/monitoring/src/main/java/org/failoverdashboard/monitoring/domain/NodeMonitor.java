@@ -63,7 +63,7 @@ public final class NodeMonitor {
   private final ExitEvidence evidence;
   private final Backoff backoff;
   private volatile boolean reconnectRequested;
-  private int failures;
+  private int failureCount;
   private int startupRetries;
   private Duration lastRoundTrip = Duration.ZERO;
 
@@ -98,7 +98,7 @@ public final class NodeMonitor {
     reconnectRequested = false;
     long sentNanos = time.nanoTime();
     boolean responded = false;
-    try (Session session = open()) {
+    try (Session session = openSession()) {
       lastRoundTrip = Duration.ofNanos(time.nanoTime() - sentNanos).dividedBy(LOGIN_ROUND_TRIPS);
       while (!reconnectRequested) {
         sentNanos = time.nanoTime();
@@ -110,15 +110,15 @@ public final class NodeMonitor {
       if (responded) {
         boolean timedOut = failure.kind() == FailureKind.TIMED_OUT;
         evidence.recordSessionEnd(failure.exit(), time.nanoTime());
-        report(classifyDisconnect(failure), failure, timedOut ? sentNanos : time.nanoTime());
+        reportFailure(classifyDisconnect(failure), failure, timedOut ? sentNanos : time.nanoTime());
       } else {
-        report(failure.kind(), failure, sentNanos);
+        reportFailure(failure.kind(), failure, sentNanos);
         waitBeforeRetry(failure.kind());
       }
     }
   }
 
-  private void report(FailureKind kind, NodeException failure, long atNanos) {
+  private void reportFailure(FailureKind kind, NodeException failure, long atNanos) {
     sink.observed(evidence.classify(kind, failure.detail(), atNanos), atNanos);
   }
 
@@ -126,12 +126,12 @@ public final class NodeMonitor {
    * Retries once after a reset. A server that restarts after a crash closes a session that has just
    * started, but responds to the next one.
    */
-  private Session open() throws NodeException, InterruptedException {
+  private Session openSession() throws NodeException, InterruptedException {
     try {
       return server.open();
-    } catch (NodeException first) {
-      if (first.kind() != FailureKind.RESET) {
-        throw first;
+    } catch (NodeException firstFailure) {
+      if (firstFailure.kind() != FailureKind.RESET) {
+        throw firstFailure;
       }
       return server.open();
     }
@@ -141,7 +141,7 @@ public final class NodeMonitor {
     ServerState state = session.probe(probeTimeout());
     lastRoundTrip = state.roundTrip();
     evidence.recordResponse(sentNanos);
-    failures = 0;
+    failureCount = 0;
     startupRetries = 0;
     sink.observed(new ProbeResult.Answered(state), sentNanos);
   }
@@ -151,9 +151,9 @@ public final class NodeMonitor {
    * nodes.
    */
   private Duration probeTimeout() {
-    long halfLimitNanos = policy.silenceLimit().toNanos() / 2;
+    long halfTimeoutNanos = policy.silenceLimit().toNanos() / 2;
     long roundTripBudgetNanos = 3 * lastRoundTrip.toNanos();
-    return Duration.ofNanos(Math.max(halfLimitNanos, roundTripBudgetNanos));
+    return Duration.ofNanos(Math.max(halfTimeoutNanos, roundTripBudgetNanos));
   }
 
   /**
@@ -167,7 +167,7 @@ public final class NodeMonitor {
   }
 
   private void waitBeforeRetry(FailureKind failure) throws InterruptedException {
-    Duration retryDelay = backoff.delay(++failures);
+    Duration retryDelay = backoff.delay(++failureCount);
     boolean retrySoon =
         failure == FailureKind.STARTING_UP
             && retryDelay.compareTo(STARTUP_RETRY_DELAY) > 0

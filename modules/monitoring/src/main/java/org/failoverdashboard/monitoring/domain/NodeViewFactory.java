@@ -158,9 +158,9 @@ public final class NodeViewFactory {
     if (receiver == null || !receiver.streaming()) {
       return new Judged(NodeState.DISCONNECTED, describeDisconnection(cluster, observed, state));
     }
-    String left = describeOutdatedUpstream(cluster, receiver).orElse(null);
-    if (left != null) {
-      return new Judged(NodeState.DISCONNECTED, left);
+    String outdatedUpstreamNote = describeOutdatedUpstream(cluster, receiver).orElse(null);
+    if (outdatedUpstreamNote != null) {
+      return new Judged(NodeState.DISCONNECTED, outdatedUpstreamNote);
     }
     Duration lagWarning = cluster.cluster().policy().lagWarning();
     if (lagTime.filter(lag -> lag.compareTo(lagWarning) > 0).isPresent()) {
@@ -241,8 +241,8 @@ public final class NodeViewFactory {
               ? new Judged(NodeState.REJECTING, failed.detail())
               : classifyDown(cluster, observed, failed);
       case DEAD_AFTER_SILENCE -> {
-        long silentNanos = nowNanos - observed.unusableSince().orElse(nowNanos);
-        boolean timedOut = silentNanos >= cluster.cluster().policy().silenceLimit().toNanos();
+        long unresponsiveNanos = nowNanos - observed.unusableSince().orElse(nowNanos);
+        boolean timedOut = unresponsiveNanos >= cluster.cluster().policy().silenceLimit().toNanos();
         yield timedOut
             ? classifyDown(cluster, observed, failed)
             : new Judged(NodeState.STALE, failed.detail());

@@ -55,7 +55,7 @@ final class PrimaryConfirmation {
         observations.nodes().stream().filter(node -> !node.node().equals(writer.node())).toList();
     if (otherNodes.stream()
         .flatMap(node -> node.lastKnown().stream())
-        .anyMatch(other -> isCompetitor(other, state))) {
+        .anyMatch(other -> isCompetingPrimary(other, state))) {
       return false;
     }
     List<NodeObservations> respondingNodes =
@@ -69,7 +69,7 @@ final class PrimaryConfirmation {
     return allReadOnly || hasQuorum(observations, writer, state, respondingNodes);
   }
 
-  private static boolean isCompetitor(ServerState other, ServerState writer) {
+  private static boolean isCompetingPrimary(ServerState other, ServerState writer) {
     return other.timeline() > writer.timeline()
         || (other.timeline() == writer.timeline() && !other.inRecovery() && !other.readOnly());
   }

@@ -35,7 +35,7 @@ final class PrimaryVerifier {
   private List<Required> unmetRequirements = List.of();
 
   private @Nullable Instant rejectedStartTime;
-  private boolean passedPosition;
+  private boolean passedRequiredPosition;
   private boolean deliberateReplacement;
 
   /** A pause in response to lost data must not make that loss look deliberate. */
@@ -48,7 +48,7 @@ final class PrimaryVerifier {
   void reset() {
     unmetRequirements = List.of();
     rejectedStartTime = null;
-    passedPosition = false;
+    passedRequiredPosition = false;
     deliberateReplacement = false;
     classifiedStartTime = null;
     stateBeforeChange = null;
@@ -63,14 +63,14 @@ final class PrimaryVerifier {
     ServerState before =
         observations.primary().flatMap(NodeObservations::lastKnown).orElse(stateBeforeChange);
     boolean restarted = before != null && !before.startedAt().equals(state.startedAt());
-    String reason =
-        rememberedReason(observations, state)
+    String rejectionReason =
+        previousRejection(observations, state)
             .or(() ->
                 restarted
                     ? verifyRestart(observations, Objects.requireNonNull(before), state)
                     : verifyFirstContact(observations, state))
             .orElse(null);
-    if (reason == null) {
+    if (rejectionReason == null) {
       reset();
       return observations.after(probe);
     }
@@ -83,7 +83,7 @@ final class PrimaryVerifier {
       stateBeforeChange = before;
     }
     FailureKind kind = deliberateReplacement ? FailureKind.DATA_REPLACED : FailureKind.DATA_MISSING;
-    var failed = new ProbeResult.Failed(kind, kind.description() + ": " + reason);
+    var failed = new ProbeResult.Failed(kind, kind.description() + ": " + rejectionReason);
     boolean forgetFindings =
         (deliberateReplacement || !restarted)
             && observations.primary().flatMap(NodeObservations::lastKnown).isPresent();
@@ -111,11 +111,11 @@ final class PrimaryVerifier {
    * Another restart may bring the right volume back, but only a position never passed can show
    * that.
    */
-  private Optional<String> rememberedReason(ClusterObservations observations, ServerState state) {
-    if (!passedPosition && !state.startedAt().equals(rejectedStartTime)) {
+  private Optional<String> previousRejection(ClusterObservations observations, ServerState state) {
+    if (!passedRequiredPosition && !state.startedAt().equals(rejectedStartTime)) {
       return Optional.empty();
     }
-    passedPosition |=
+    passedRequiredPosition |=
         unmetRequirements.stream().anyMatch(it -> state.position().compareTo(it.position()) >= 0);
     return unmetRequirements.stream()
         .filter(it ->
@@ -194,16 +194,16 @@ final class PrimaryVerifier {
 
   private static Optional<String> findHistoryMismatch(NodeObservations standby, ServerState state) {
     ServerState standbyState = lastState(standby);
-    String name = standby.node().name();
+    String standbyName = standby.node().name();
     if (!standbyState.systemIdentifier().equals(state.systemIdentifier())) {
       return Optional.of(
           "its system identifier is %s, but that of %s is %s"
-              .formatted(state.systemIdentifier(), name, standbyState.systemIdentifier()));
+              .formatted(state.systemIdentifier(), standbyName, standbyState.systemIdentifier()));
     }
     return standbyState.timeline() > state.timeline()
         ? Optional.of(
             "it is on timeline %d, but %s is on timeline %d"
-                .formatted(state.timeline(), name, standbyState.timeline()))
+                .formatted(state.timeline(), standbyName, standbyState.timeline()))
         : Optional.empty();
   }
 

@@ -31,12 +31,12 @@ public final class ReplicationLagTracker {
       return;
     }
     if (recentMarks.size() == MAX_MARKS) {
-      moveToOlder(recentMarks.removeFirst());
+      moveToOlderMarks(recentMarks.removeFirst());
     }
     recentMarks.addLast(new Mark(position, atNanos));
   }
 
-  private void moveToOlder(Mark mark) {
+  private void moveToOlderMarks(Mark mark) {
     Mark last = olderMarks.peekLast();
     Mark next = recentMarks.peekFirst();
     if (last != null && next != null && next.atNanos() - last.atNanos() <= MAX_MARK_GAP_NANOS) {

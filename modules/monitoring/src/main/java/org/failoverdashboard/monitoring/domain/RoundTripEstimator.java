@@ -29,7 +29,7 @@ public final class RoundTripEstimator {
   private static final Duration SAMPLE_WINDOW = Duration.ofSeconds(30);
   private static final int MAX_SAMPLES = 150;
   private static final int PERCENTILE = 90;
-  private static final int LATEST_SAMPLES = 3;
+  private static final int LATEST_SAMPLE_COUNT = 3;
 
   /** The timeout without recent samples, sufficient for any healthy intercontinental link. */
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(1);
@@ -50,7 +50,7 @@ public final class RoundTripEstimator {
     }
   }
 
-  private final Map<Way, List<Measured>> measured = new ConcurrentHashMap<>();
+  private final Map<Way, List<Measured>> samplesByLink = new ConcurrentHashMap<>();
   private final Map<NodeId, Long> sampledAt = new ConcurrentHashMap<>();
 
   /** Records the samples from the primary's latest response, once per response. */
@@ -79,14 +79,14 @@ public final class RoundTripEstimator {
    * limit, or longer if three round trips and a margin need it.
    */
   public Duration receiverTimeout(ClusterObservations observations, Node standby, long nowNanos) {
-    Duration halfSilenceLimit = observations.cluster().policy().silenceLimit().dividedBy(2);
-    Duration margin = Collections.min(List.of(halfSilenceLimit, RESPONSE_MARGIN));
+    Duration halfTimeout = observations.cluster().policy().silenceLimit().dividedBy(2);
+    Duration margin = Collections.min(List.of(halfTimeout, RESPONSE_MARGIN));
     Duration estimatedTimeout =
         observations
             .primary()
             .flatMap(primary -> estimateRoundTrip(primary.node(), standby, nowNanos))
             .map(roundTrip ->
-                Collections.max(List.of(halfSilenceLimit, margin.plus(roundTrip.multipliedBy(3)))))
+                Collections.max(List.of(halfTimeout, margin.plus(roundTrip.multipliedBy(3)))))
             .orElse(DEFAULT_TIMEOUT);
     return Collections.max(
         List.of(MIN_TIMEOUT, Collections.min(List.of(estimatedTimeout, MAX_TIMEOUT))));
@@ -95,12 +95,12 @@ public final class RoundTripEstimator {
   /** Returns the estimate; empty without recent samples. */
   Optional<Duration> estimateRoundTrip(Node primary, Node standby, long nowNanos) {
     List<Duration> recentSamples =
-        measured.getOrDefault(new Way(primary.id(), standby.id()), List.of()).stream()
+        samplesByLink.getOrDefault(new Way(primary.id(), standby.id()), List.of()).stream()
             .filter(it -> it.isRecent(nowNanos))
             .map(Measured::roundTrip)
             .toList();
     Stream<Duration> last =
-        recentSamples.stream().skip(Math.max(0, recentSamples.size() - LATEST_SAMPLES));
+        recentSamples.stream().skip(Math.max(0, recentSamples.size() - LATEST_SAMPLE_COUNT));
     return Stream.concat(percentile(recentSamples).stream(), last).max(Comparator.naturalOrder());
   }
 
@@ -111,7 +111,7 @@ public final class RoundTripEstimator {
 
   private void addSamples(Observation response, Node standby, Sender sender) {
     Measured now = new Measured(Objects.requireNonNull(sender.writeLag()), response.atNanos());
-    measured.merge(
+    samplesByLink.merge(
         new Way(response.node(), standby.id()),
         List.of(now),
         (before, _) -> appendSample(before, now));

@@ -28,14 +28,14 @@ public final class SimulationOverlay {
     for (Simulation simulation : simulations) {
       for (Simulation.Place place : simulation.places()) {
         if (place.cluster().equals(view.name())) {
-          view = apply(view, simulation, place, now);
+          view = applySimulation(view, simulation, place, now);
         }
       }
     }
     return view;
   }
 
-  private static ClusterView apply(
+  private static ClusterView applySimulation(
       ClusterView view, Simulation simulation, Simulation.Place place, Instant now) {
     return view.with(
         view.nodes().stream()
@@ -73,7 +73,7 @@ public final class SimulationOverlay {
       case OUTAGE -> applyOutage(node, place, NodeState.DOWN, detail, simulation);
       case SILENCE -> applyOutage(node, place, NodeState.UNREACHABLE, detail, simulation);
       case FLAPPING ->
-          isUp(simulation, now)
+          isFlapUp(simulation, now)
               ? withSimulatedState(node, node.state(), detail, node.lagTime(), simulation)
               : applyOutage(node, place, NodeState.DOWN, detail, simulation);
       case PARTITION ->
@@ -103,7 +103,7 @@ public final class SimulationOverlay {
     return withSimulatedState(node, displayedState, detail, null, simulation);
   }
 
-  private static boolean isUp(Simulation simulation, Instant now) {
+  private static boolean isFlapUp(Simulation simulation, Instant now) {
     return Duration.between(simulation.startedAt(), now).dividedBy(FLAP_INTERVAL) % 2 == 1;
   }
 

@@ -60,7 +60,7 @@ public final class SimulationValidator {
     Optional<SimulatedFault> fault = parseFault(form.fault());
     Optional<SimulationTarget> target = parseTarget(form.target());
     List<Simulation.Place> places = target.map(this::resolvePlaces).orElse(List.of());
-    long lag =
+    long lagMs =
         fault.filter(it -> it == SimulatedFault.LAG).isPresent()
             ? validateRange("lag_ms", form.lagMs(), MAX_LAG_MS, "ms")
             : 0;
@@ -72,7 +72,7 @@ public final class SimulationValidator {
     return new ValidatedSimulation(
         fault.get(),
         target.get(),
-        Duration.ofMillis(lag),
+        Duration.ofMillis(lagMs),
         Duration.ofSeconds(durationSeconds),
         reason,
         places);
@@ -128,13 +128,13 @@ public final class SimulationValidator {
           checkNodeExists(cluster, node)
               ? List.of(new Simulation.Place(cluster, node, null, false))
               : List.of();
-      case SimulationTarget.OfLink(String cluster, String node, String peer) ->
+      case SimulationTarget.OfLink(String cluster, String node, String peerName) ->
           checkNodeExists(cluster, node)
-                  && checkDistinctNodes(node, peer)
-                  && checkNodeExists(cluster, peer)
-              ? List.of(new Simulation.Place(cluster, node, peer, false))
+                  && checkDistinctNodes(node, peerName)
+                  && checkNodeExists(cluster, peerName)
+              ? List.of(new Simulation.Place(cluster, node, peerName, false))
               : List.of();
-      case SimulationTarget.OfRegion(String code) -> placesInRegion(code);
+      case SimulationTarget.OfRegion(String regionCode) -> placesInRegion(regionCode);
     };
   }
 

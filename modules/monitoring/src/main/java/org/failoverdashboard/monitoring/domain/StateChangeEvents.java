@@ -32,9 +32,9 @@ public final class StateChangeEvents {
     List<DomainEvent> events = new ArrayList<>();
     writeStallEvent(before.diagnosis().kind(), after).ifPresent(events::add);
     for (NodeView node : after.nodes()) {
-      for (NodeView previous : before.nodes()) {
-        if (previous.id().equals(node.id()) && previous.state() != node.state()) {
-          events.add(nodeEvent(after, previous.state(), node));
+      for (NodeView previousNode : before.nodes()) {
+        if (previousNode.id().equals(node.id()) && previousNode.state() != node.state()) {
+          events.add(nodeEvent(after, previousNode.state(), node));
         }
       }
     }
@@ -50,17 +50,17 @@ public final class StateChangeEvents {
   }
 
   private Optional<DomainEvent> writeStallEvent(Kind from, ClusterView after) {
-    Kind to = after.diagnosis().kind();
-    if (from == to) {
+    Kind newKind = after.diagnosis().kind();
+    if (from == newKind) {
       return Optional.empty();
     }
     String evidence = after.diagnosis().evidence();
-    if (isStalled(to)) {
-      String type =
-          to == Kind.COMMITS_STALLED ? "cluster.commits_stalled" : "cluster.writes_stalled";
-      return Optional.of(createEvent(after, type, evidence, Map.of()));
+    if (isStalled(newKind)) {
+      String eventType =
+          newKind == Kind.COMMITS_STALLED ? "cluster.commits_stalled" : "cluster.writes_stalled";
+      return Optional.of(createEvent(after, eventType, evidence, Map.of()));
     }
-    if (isStalled(from) && to.acceptsWrites()) {
+    if (isStalled(from) && newKind.acceptsWrites()) {
       String reason = "writes have resumed; " + evidence;
       return Optional.of(createEvent(after, "cluster.writes_resumed", reason, Map.of()));
     }
@@ -73,8 +73,8 @@ public final class StateChangeEvents {
 
   private DomainEvent createEvent(
       ClusterView cluster, String type, String reason, Map<String, Object> payload) {
-    String stream = DomainEvent.clusterStream(cluster.name());
+    String streamName = DomainEvent.clusterStream(cluster.name());
     return new DomainEvent(
-        idGenerator.next(), stream, type, time.now(), actor, null, reason, payload);
+        idGenerator.next(), streamName, type, time.now(), actor, null, reason, payload);
   }
 }

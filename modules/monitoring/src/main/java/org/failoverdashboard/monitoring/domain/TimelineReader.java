@@ -54,33 +54,33 @@ public final class TimelineReader {
   }
 
   private final Files files;
-  private final BiConsumer<String, Runnable> threads;
+  private final BiConsumer<String, Runnable> threadStarter;
   private final Time time;
   private final Set<NodeId> deliveredNodes = ConcurrentHashMap.newKeySet();
-  private final Map<NodeId, Asked> asked = new ConcurrentHashMap<>();
+  private final Map<NodeId, Asked> requestsByNode = new ConcurrentHashMap<>();
 
   /**
-   * @param threads starts a thread of that name
+   * @param threadStarter starts a thread of that name
    */
-  public TimelineReader(Files files, BiConsumer<String, Runnable> threads, Time time) {
+  public TimelineReader(Files files, BiConsumer<String, Runnable> threadStarter, Time time) {
     this.files = files;
-    this.threads = threads;
+    this.threadStarter = threadStarter;
     this.time = time;
   }
 
   /** Returns immediately, and passes the history to the sink once it is read. */
   public void seenOn(Node node, int timeline, BiConsumer<Node, TimelineHistory> sink) {
     long now = time.nanoTime();
-    Asked before = asked.getOrDefault(node.id(), new Asked(NO_TIMELINE, 0, now));
-    if (before.suppressesRead(timeline, now)) {
+    Asked lastRequest = requestsByNode.getOrDefault(node.id(), new Asked(NO_TIMELINE, 0, now));
+    if (lastRequest.suppressesRead(timeline, now)) {
       return;
     }
-    asked.put(node.id(), new Asked(timeline, before.failures(), now));
+    requestsByNode.put(node.id(), new Asked(timeline, lastRequest.failures(), now));
     if (timeline == FIRST_TIMELINE) {
       sink.accept(node, TimelineHistory.parse(timeline, ""));
       deliveredNodes.add(node.id());
     } else {
-      threads.accept("history-" + node.name(), () -> read(node, timeline, sink));
+      threadStarter.accept("history-" + node.name(), () -> readHistory(node, timeline, sink));
     }
   }
 
@@ -88,7 +88,7 @@ public final class TimelineReader {
    * Makes the next probe read the history again. A rebuild can change it and keep the timeline ID.
    */
   public void invalidate(NodeId node) {
-    asked.remove(node);
+    requestsByNode.remove(node);
   }
 
   /** Reads the history again if the observations of the node were discarded. */
@@ -98,16 +98,16 @@ public final class TimelineReader {
     }
   }
 
-  private void read(Node node, int timeline, BiConsumer<Node, TimelineHistory> sink) {
+  private void readHistory(Node node, int timeline, BiConsumer<Node, TimelineHistory> sink) {
     try {
       TimelineHistory history = files.read(node, timeline);
       if (history != null) {
         sink.accept(node, history);
-        asked.put(node.id(), new Asked(timeline, 0, time.nanoTime()));
+        requestsByNode.put(node.id(), new Asked(timeline, 0, time.nanoTime()));
         deliveredNodes.add(node.id());
       }
-    } catch (NodeException unreachable) {
-      asked.computeIfPresent(node.id(), (id, last) -> scheduleRetry(last.failures()));
+    } catch (NodeException readFailure) {
+      requestsByNode.computeIfPresent(node.id(), (id, last) -> scheduleRetry(last.failures()));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }

@@ -26,7 +26,7 @@ public final class WitnessSelector {
    * A standby that disconnected this shortly before the failure may have done so for the same
    * reason. The window exceeds the default reconnect interval of 5 s.
    */
-  private static final Duration RECENT_WINDOW = Duration.ofSeconds(10);
+  private static final Duration RECENT_STREAMING_WINDOW = Duration.ofSeconds(10);
 
   /** A working WAL receiver notices within milliseconds that its sender has exited. */
   private static final Duration STUCK_AFTER_EXIT = Duration.ofSeconds(5);
@@ -94,7 +94,7 @@ public final class WitnessSelector {
   }
 
   private static boolean streamedUntil(NodeObservations node, long lostNanos) {
-    return node.streamedSince(lostNanos - RECENT_WINDOW.toNanos());
+    return node.streamedSince(lostNanos - RECENT_STREAMING_WINDOW.toNanos());
   }
 
   static boolean isConnecting(NodeObservations node) {
@@ -138,8 +138,8 @@ public final class WitnessSelector {
   }
 
   private static boolean probedSince(NodeObservations primary, NodeObservations standby) {
-    OptionalLong lostNanos = primary.unusableSince();
-    return lostNanos.isPresent() && standby.respondedSince(lostNanos.getAsLong());
+    OptionalLong primaryLostNanos = primary.unusableSince();
+    return primaryLostNanos.isPresent() && standby.respondedSince(primaryLostNanos.getAsLong());
   }
 
   private static boolean failedAs(NodeObservations primary, Meaning meaning) {
@@ -156,11 +156,11 @@ public final class WitnessSelector {
    * inventory address.
    */
   private static boolean isCascading(ClusterObservations observations, NodeObservations node) {
-    HostPort from = upstream(node);
-    if (from != null
+    HostPort upstreamAddress = upstreamAddress(node);
+    if (upstreamAddress != null
         && observations
             .primary()
-            .filter(primary -> hasReplicationAddress(primary, from))
+            .filter(primary -> hasReplicationAddress(primary, upstreamAddress))
             .isPresent()) {
       return false;
     }
@@ -171,9 +171,9 @@ public final class WitnessSelector {
           .nameOf(node, nodesWithName)
           .cascades(node)
           .orElseGet(() ->
-              from != null
+              upstreamAddress != null
                   && observations.others().stream()
-                      .anyMatch(it -> hasReplicationAddress(it, from)));
+                      .anyMatch(it -> hasReplicationAddress(it, upstreamAddress)));
     }
     boolean listedAsReceiver = !observations.sendersTo(node).isEmpty();
     if (listedAsReceiver && sameUpstream) {
@@ -183,9 +183,9 @@ public final class WitnessSelector {
             .anyMatch(
                 other -> observations.sends(other, node) || observations.sentLast(other, node))
         || (sameUpstream && everyReceiverIsKnown(observations))
-        || (from != null
+        || (upstreamAddress != null
             && observations.others().stream()
-                .anyMatch(other -> hasReplicationAddress(other, from)));
+                .anyMatch(other -> hasReplicationAddress(other, upstreamAddress)));
   }
 
   private static boolean hasReplicationAddress(NodeObservations node, HostPort address) {
@@ -230,7 +230,7 @@ public final class WitnessSelector {
             .allMatch(to -> observations.nodesWithApplicationName(to.name()).size() == 1);
   }
 
-  private static @Nullable HostPort upstream(NodeObservations node) {
+  private static @Nullable HostPort upstreamAddress(NodeObservations node) {
     Optional<HostPort> now =
         node.current().map(ServerState::receiver).map(ServerState.Receiver::from);
     return now.orElse(node.lastHeard() == null ? null : node.lastHeard().from());

@@ -118,8 +118,8 @@ public final class WriteProbe {
    * interval, one rejected write could cause a failover.
    */
   static Duration nextDelay(Policy policy, ClusterObservations observations) {
-    Duration interval = policy.writeProbeInterval();
-    Duration limit =
+    Duration probeInterval = policy.writeProbeInterval();
+    Duration maxInterval =
         observations
             .primary()
             .map(primary -> primary.writes().check())
@@ -130,10 +130,10 @@ public final class WriteProbe {
                   case WriteCheck.Unconfirmed _ -> RETRY_DELAY;
                   case WriteCheck.Refused _, WriteCheck.Stuck _, WriteCheck.NoRoom _ ->
                       INTERVAL_AFTER_FAILURE;
-                  case WriteCheck.Accepted _, WriteCheck.Fenced _ -> interval;
+                  case WriteCheck.Accepted _, WriteCheck.Fenced _ -> probeInterval;
                 })
-            .orElse(interval);
-    return interval.compareTo(limit) > 0 ? limit : interval;
+            .orElse(probeInterval);
+    return probeInterval.compareTo(maxInterval) > 0 ? maxInterval : probeInterval;
   }
 
   /**
@@ -166,7 +166,7 @@ public final class WriteProbe {
       result = diskFullError == null ? result : new WriteCheck.NoRoom(diskFullError);
     }
     if (result != null) {
-      report(primary, result);
+      reportResult(primary, result);
     }
   }
 
@@ -204,8 +204,8 @@ public final class WriteProbe {
 
   /** Extracts the operating system's message without the file name, which changes every time. */
   private static String extractOsMessage(String message) {
-    String line = message.lines().findFirst().orElse("");
-    return line.substring(line.lastIndexOf(": ") + 1).strip();
+    String firstLine = message.lines().findFirst().orElse("");
+    return firstLine.substring(firstLine.lastIndexOf(": ") + 1).strip();
   }
 
   /** Makes one test write; returns null on a network problem. */
@@ -219,7 +219,7 @@ public final class WriteProbe {
           connection.drop();
           return null;
         }
-        report(primary, new WriteCheck.Stuck(waitEvent));
+        reportResult(primary, new WriteCheck.Stuck(waitEvent));
         if (waitEvent.equals(WriteStallDetector.SYNC_REP_WAIT_EVENT)) {
           write.cancel();
         }
@@ -231,7 +231,7 @@ public final class WriteProbe {
     }
   }
 
-  private void report(Node primary, WriteCheck.Result result) {
+  private void reportResult(Node primary, WriteCheck.Result result) {
     sink.checked(primary, new WriteCheck(time.nanoTime(), result));
   }
 }

@@ -48,7 +48,7 @@ public final class WriteStallDetector {
       return Optional.of(missingStandbysStall(cluster, primary));
     }
     return Optional.ofNullable(primary.writes().check())
-        .filter(check -> !isExpired(check, policy, nowNanos))
+        .filter(check -> !isCheckExpired(check, policy, nowNanos))
         .flatMap(check -> detectFromCheck(cluster, primary, check, policy.writeStallLimit()))
         .or(() -> detectConnectionStall(primary));
   }
@@ -78,7 +78,7 @@ public final class WriteStallDetector {
     Policy policy = cluster.cluster().policy();
     WriteCheck check = primary.writes().check();
     if (check == null
-        || isExpired(check, policy, nowNanos)
+        || isCheckExpired(check, policy, nowNanos)
         || nowNanos - check.toldNanos() > MAX_COMMIT_TIME_AGE.toNanos()) {
       return Optional.empty();
     }
@@ -94,17 +94,17 @@ public final class WriteStallDetector {
     };
   }
 
-  private static boolean isExpired(WriteCheck check, Policy policy, long nowNanos) {
+  private static boolean isCheckExpired(WriteCheck check, Policy policy, long nowNanos) {
     if (policy.writeProbeInterval().isZero()) {
       return true;
     }
-    Duration validity = policy.writeProbeInterval().plus(policy.writeStallLimit());
-    return nowNanos - check.toldNanos() > 2 * validity.toNanos();
+    Duration maxCheckAge = policy.writeProbeInterval().plus(policy.writeStallLimit());
+    return nowNanos - check.toldNanos() > 2 * maxCheckAge.toNanos();
   }
 
   private static Optional<Stall> detectFromCheck(
       ClusterObservations cluster, NodeObservations primary, WriteCheck check, Duration limit) {
-    String name = primary.node().name();
+    String primaryName = primary.node().name();
     return switch (check.result()) {
       case WriteCheck.Accepted _, WriteCheck.Fenced _ -> Optional.empty();
       case WriteCheck.Unconfirmed _ -> Optional.of(missingStandbysStall(cluster, primary));
@@ -113,15 +113,15 @@ public final class WriteStallDetector {
       case WriteCheck.Stuck stuck ->
           writeStall(
               "%s responds, but a test write has been stuck for more than %s, waiting for %s"
-                  .formatted(name, UnitFormat.time(limit), stuck.doing()));
+                  .formatted(primaryName, UnitFormat.time(limit), stuck.doing()));
       case WriteCheck.Refused refused ->
           writeStall(
               "%s responds but rejects writes: %s (%s)"
-                  .formatted(name, refused.message(), refused.sqlState()));
+                  .formatted(primaryName, refused.message(), refused.sqlState()));
       case WriteCheck.NoRoom diskFull ->
           writeStall(
               "%s responds but is out of disk space: %s; free space first, because fencing can fail on a full disk and a failover could then lose acknowledged commits"
-                  .formatted(name, diskFull.message()));
+                  .formatted(primaryName, diskFull.message()));
     };
   }
 
@@ -141,7 +141,7 @@ public final class WriteStallDetector {
                 primary.node().name(),
                 describeAwaitedStandbys(setting),
                 streamingNames.isEmpty() ? "none" : String.join(", ", streamingNames),
-                describeDisconnected(cluster)));
+                describeDisconnectedStandbys(cluster)));
   }
 
   /** Commits can keep waiting briefly after the setting is cleared. */
@@ -149,12 +149,12 @@ public final class WriteStallDetector {
     if (setting.needed() == 0) {
       return "standbys";
     }
-    String names = String.join(", ", setting.names());
-    return setting.needed() + " of " + (names.equals("*") ? "all standbys" : names);
+    String standbyNames = String.join(", ", setting.names());
+    return setting.needed() + " of " + (standbyNames.equals("*") ? "all standbys" : standbyNames);
   }
 
   /** Lists the responding standbys that are not streaming, with reasons. */
-  private static String describeDisconnected(ClusterObservations cluster) {
+  private static String describeDisconnectedStandbys(ClusterObservations cluster) {
     return cluster.others().stream()
         .flatMap(node ->
             node

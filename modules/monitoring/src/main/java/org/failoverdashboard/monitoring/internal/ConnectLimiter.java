@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
  * hosts, which hold a permit until they time out, only slow down startup.
  */
 final class ConnectLimiter {
-  private static final int PERMITS = 16;
+  private static final int MAX_CONCURRENT_CONNECTS = 16;
   private static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
-  private final Semaphore semaphore = new Semaphore(PERMITS);
+  private final Semaphore semaphore = new Semaphore(MAX_CONCURRENT_CONNECTS);
 
   /**
    * Waits a limited time for a permit.

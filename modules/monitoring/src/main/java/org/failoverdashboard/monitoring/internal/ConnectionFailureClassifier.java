@@ -25,7 +25,7 @@ final class ConnectionFailureClassifier {
 
   static NodeException classify(SQLException failure) {
     FailureKind kind = classifyKind(failure);
-    return new NodeException(kind, describe(kind, failure), classifyExit(failure));
+    return new NodeException(kind, describeFailure(kind, failure), classifyExit(failure));
   }
 
   /**
@@ -55,7 +55,7 @@ final class ConnectionFailureClassifier {
     if (networkKind != null) {
       return networkKind;
     }
-    return isUntrusted(failure) ? FailureKind.UNTRUSTED : classifySqlState(failure);
+    return isCertificateUntrusted(failure) ? FailureKind.UNTRUSTED : classifySqlState(failure);
   }
 
   private static @Nullable FailureKind classifySocketError(Throwable failure) {
@@ -67,11 +67,11 @@ final class ConnectionFailureClassifier {
         case SocketTimeoutException timeout -> {
           return FailureKind.TIMED_OUT;
         }
-        case NoRouteToHostException unroutable -> {
+        case NoRouteToHostException noRouteError -> {
           return FailureKind.UNROUTABLE;
         }
-        case ConnectException refused -> {
-          return classifyConnectError(refused);
+        case ConnectException connectError -> {
+          return classifyConnectError(connectError);
         }
         case SocketException socketError -> {
           return classifyBrokenSocket(socketError);
@@ -89,7 +89,7 @@ final class ConnectionFailureClassifier {
    * Checked after socket errors, which can interrupt a handshake. The driver gives TLS errors the
    * SQLSTATE of a broken connection, which would count as evidence of a crash.
    */
-  private static boolean isUntrusted(SQLException failure) {
+  private static boolean isCertificateUntrusted(SQLException failure) {
     for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
       if (cause instanceof SSLException
           || cause instanceof GeneralSecurityException
@@ -118,11 +118,11 @@ final class ConnectionFailureClassifier {
 
   /** PostgreSQL manual, appendix A, "PostgreSQL Error Codes". */
   private static FailureKind classifySqlState(SQLException failure) {
-    String state = failure.getSQLState() == null ? "" : failure.getSQLState();
-    if (state.startsWith("28")) {
+    String sqlState = failure.getSQLState() == null ? "" : failure.getSQLState();
+    if (sqlState.startsWith("28")) {
       return FailureKind.AUTHENTICATION;
     }
-    return switch (state) {
+    return switch (sqlState) {
       case "57P03" -> classifyMessage(Sql.errorSummary(failure));
       case "57P01", "57P02" -> FailureKind.SHUTTING_DOWN;
       case "53300" -> FailureKind.TOO_MANY_CONNECTIONS;
@@ -141,7 +141,7 @@ final class ConnectionFailureClassifier {
   }
 
   /** Replaces the driver's vague network messages, and keeps the server's own messages. */
-  private static String describe(FailureKind kind, SQLException failure) {
+  private static String describeFailure(FailureKind kind, SQLException failure) {
     return switch (kind) {
       case TIMED_OUT,
           REFUSED,

@@ -32,7 +32,7 @@ final class ControlConnections implements NodeConnections {
   }
 
   private final NodeConnector connector;
-  private final Map<NodeId, Slot> slots = new ConcurrentHashMap<>();
+  private final Map<NodeId, Slot> slotsByNode = new ConcurrentHashMap<>();
 
   ControlConnections(NodeConnector connector) {
     this.connector = connector;
@@ -40,7 +40,7 @@ final class ControlConnections implements NodeConnections {
 
   @Override
   public <T> T with(Node node, Duration timeout, Work<T> work) throws SQLException {
-    Slot slot = slots.computeIfAbsent(node.id(), id -> new Slot());
+    Slot slot = slotsByNode.computeIfAbsent(node.id(), id -> new Slot());
     lockSlot(slot, node, timeout);
     try {
       Connection connection = ensureConnection(slot, node);
@@ -48,7 +48,7 @@ final class ControlConnections implements NodeConnections {
       return work.on(connection);
     } catch (SQLException | RuntimeException failure) {
       if (!isReusable(slot.connection, failure)) {
-        discard(slot, failure);
+        discardConnection(slot, failure);
       }
       throw failure;
     } finally {
@@ -86,7 +86,7 @@ final class ControlConnections implements NodeConnections {
    */
   void warmUp(Node node, Duration timeout, Work<?> warmUpQuery) {
     try {
-      Slot slot = slots.computeIfAbsent(node.id(), id -> new Slot());
+      Slot slot = slotsByNode.computeIfAbsent(node.id(), id -> new Slot());
       if (slot.connection == null) {
         offer(slot, node, connector.openWithLongTimeout(node));
       }
@@ -112,13 +112,13 @@ final class ControlConnections implements NodeConnections {
 
   /** Closes the connection of a node that is no longer monitored. */
   void forget(NodeId node) {
-    Slot slot = slots.remove(node);
+    Slot slot = slotsByNode.remove(node);
     if (slot == null) {
       return;
     }
     slot.lock.lock();
     try {
-      discard(slot, null);
+      discardConnection(slot, null);
     } finally {
       slot.lock.unlock();
     }
@@ -126,10 +126,10 @@ final class ControlConnections implements NodeConnections {
 
   /** Closes a node's connection unless it is in use. Never blocks. */
   void closeIfIdle(NodeId node) {
-    Slot slot = slots.get(node);
+    Slot slot = slotsByNode.get(node);
     if (slot != null && slot.lock.tryLock()) {
       try {
-        discard(slot, null);
+        discardConnection(slot, null);
       } finally {
         slot.lock.unlock();
       }
@@ -153,7 +153,7 @@ final class ControlConnections implements NodeConnections {
     if (existing != null && !existing.isClosed() && node.equals(slot.connectedNode)) {
       return existing;
     }
-    discard(slot, null);
+    discardConnection(slot, null);
     Connection newConnection = connector.open(node);
     slot.connection = newConnection;
     slot.connectedNode = node;
@@ -174,7 +174,7 @@ final class ControlConnections implements NodeConnections {
     }
   }
 
-  private static void discard(Slot slot, @Nullable Exception cause) {
+  private static void discardConnection(Slot slot, @Nullable Exception cause) {
     Connection existing = slot.connection;
     slot.connection = null;
     if (existing == null) {

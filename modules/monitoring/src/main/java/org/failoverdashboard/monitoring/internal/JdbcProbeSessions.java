@@ -101,7 +101,7 @@ final class JdbcProbeSessions implements NodeMonitor.Server {
     public void close() {
       try {
         connection.close();
-      } catch (SQLException alreadyClosed) {
+      } catch (SQLException closeFailure) {
         // The connection is already closed.
       }
     }

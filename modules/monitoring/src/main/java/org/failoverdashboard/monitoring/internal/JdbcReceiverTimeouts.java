@@ -40,23 +40,23 @@ final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
 
   private final NodeConnections connections;
   private final ImmediateProbe immediateProbe;
-  private final BiConsumer<String, Runnable> threads;
+  private final BiConsumer<String, Runnable> threadStarter;
 
   /**
-   * @param threads starts a thread of that name
+   * @param threadStarter starts a thread of that name
    */
   JdbcReceiverTimeouts(
       NodeConnections connections,
       ImmediateProbe immediateProbe,
-      BiConsumer<String, Runnable> threads) {
+      BiConsumer<String, Runnable> threadStarter) {
     this.connections = connections;
     this.immediateProbe = immediateProbe;
-    this.threads = threads;
+    this.threadStarter = threadStarter;
   }
 
   @Override
   public @Nullable String timeout(Node standby) throws NodeException, InterruptedException {
-    return run(standby, JdbcReceiverTimeouts::readTimeout).orElse(null);
+    return runOnStandby(standby, JdbcReceiverTimeouts::readTimeout).orElse(null);
   }
 
   @Override
@@ -78,7 +78,7 @@ final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
 
   @Override
   public void start(String name, KeepaliveRequester.Task task) {
-    threads.accept(
+    threadStarter.accept(
         name,
         () -> {
           try {
@@ -96,7 +96,7 @@ final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
   }
 
   private void execute(Node standby, String sql) throws NodeException, InterruptedException {
-    run(
+    runOnStandby(
         standby,
         connection -> {
           Sql.execute(connection, sql);
@@ -107,15 +107,15 @@ final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
   private static Optional<String> readTimeout(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(CONFIGURED_TIMEOUT_SQL)) {
-      boolean configured = row.next();
-      if (configured && row.getBoolean(3)) {
+      boolean timeoutConfigured = row.next();
+      if (timeoutConfigured && row.getBoolean(3)) {
         throw new SQLException("its configuration cannot be read: " + row.getString(2));
       }
-      return Optional.ofNullable(configured ? row.getString(1) : null);
+      return Optional.ofNullable(timeoutConfigured ? row.getString(1) : null);
     }
   }
 
-  private <T> T run(Node standby, NodeConnections.Work<T> work)
+  private <T> T runOnStandby(Node standby, NodeConnections.Work<T> work)
       throws NodeException, InterruptedException {
     try {
       return connections.with(standby, QUERY_TIMEOUT, work);

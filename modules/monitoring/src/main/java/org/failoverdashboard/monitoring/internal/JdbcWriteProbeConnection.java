@@ -51,54 +51,54 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
       "select coalesce(wait_event_type || '/' || wait_event, 'CPU') from"
           + " pg_stat_activity where pid = ?";
 
-  private static final String QUERY_CANCELED = "57014";
+  private static final String QUERY_CANCELED_SQLSTATE = "57014";
 
   private final Policy policy;
   private final NodeConnector connector;
   private final ConnectLimiter limiter;
   private final NodeConnections connections;
-  private final BiConsumer<String, Runnable> threads;
+  private final BiConsumer<String, Runnable> threadStarter;
   private final Time time;
   private volatile @Nullable Connection connection;
   private @Nullable Node connectedNode;
 
   /**
    * @param connections used to query the wait event of a write
-   * @param threads starts a named thread
+   * @param threadStarter starts a named thread
    */
   JdbcWriteProbeConnection(
       Policy policy,
       NodeConnector connector,
       ConnectLimiter connectLimiter,
       NodeConnections connections,
-      BiConsumer<String, Runnable> threads,
+      BiConsumer<String, Runnable> threadStarter,
       Time time) {
     this.policy = policy;
     this.connector = connector;
     this.limiter = connectLimiter;
     this.connections = connections;
-    this.threads = threads;
+    this.threadStarter = threadStarter;
     this.time = time;
   }
 
   @Override
   public WriteProbe.Write write(Node primary) throws NodeException, InterruptedException {
-    return send(WRITE_SQL, primary);
+    return startWrite(WRITE_SQL, primary);
   }
 
   @Override
   public @Nullable Result checkDiskSpace(Node primary, Duration timeout)
       throws NodeException, InterruptedException {
-    Write write = send(DISK_SPACE_SQL, primary);
+    Write write = startWrite(DISK_SPACE_SQL, primary);
     return write.endedWithin(timeout) ? write.result() : null;
   }
 
-  private Write send(String sql, Node primary) throws NodeException, InterruptedException {
+  private Write startWrite(String sql, Node primary) throws NodeException, InterruptedException {
     try {
       Connection session = ensureConnected(primary);
       int backendPid = session.unwrap(PGConnection.class).getBackendPID();
       Write write = new Write(sql, primary, session.createStatement(), backendPid);
-      threads.accept("write-probe", write);
+      threadStarter.accept("write-probe", write);
       return write;
     } catch (SQLException failure) {
       throw JdbcProbeSessions.translateFailure(failure);
@@ -111,7 +111,7 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
       return session;
     }
     drop();
-    Connection newConnection = open(primary);
+    Connection newConnection = openConnection(primary);
     connection = newConnection;
     connectedNode = primary;
     newConnection.setNetworkTimeout(Runnable::run, 0);
@@ -124,9 +124,9 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
   }
 
   /** Fails without a connection permit. Test writes have the lowest priority and are retried. */
-  private Connection open(Node primary) throws SQLException, InterruptedException {
+  private Connection openConnection(Node primary) throws SQLException, InterruptedException {
     if (!limiter.acquire()) {
-      throw new SQLException("too many concurrent connection attempts", QUERY_CANCELED);
+      throw new SQLException("too many concurrent connection attempts", QUERY_CANCELED_SQLSTATE);
     }
     try {
       return connector.openWithLongTimeout(primary);
@@ -154,7 +154,7 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
     private final Node primary;
     private final Statement statement;
     private final int backendPid;
-    private final CountDownLatch finished = new CountDownLatch(1);
+    private final CountDownLatch writeFinished = new CountDownLatch(1);
     private final long startNanos = time.nanoTime();
     private volatile @Nullable SQLException failure;
     private volatile Result result = new WriteCheck.Stuck("an unknown event");
@@ -184,13 +184,13 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
           failure = rejection;
         }
       } finally {
-        finished.countDown();
+        writeFinished.countDown();
       }
     }
 
     @Override
     public boolean endedWithin(Duration timeout) throws InterruptedException {
-      return finished.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      return writeFinished.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -203,8 +203,8 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
     }
 
     private String queryWaitEvent(Connection control) throws SQLException {
-      String event = Sql.first(control, WAIT_EVENT_SQL, row -> row.getString(1), backendPid);
-      return event == null ? WriteProbe.CLIENT_WAIT_PREFIX : event;
+      String waitEvent = Sql.first(control, WAIT_EVENT_SQL, row -> row.getString(1), backendPid);
+      return waitEvent == null ? WriteProbe.CLIENT_WAIT_PREFIX : waitEvent;
     }
 
     /** The driver sends the cancel request over a separate connection. */
@@ -230,15 +230,15 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
      * Excludes connection errors (class 08) and shutdowns (57P), which the node monitor reports.
      */
     private static boolean isServerError(SQLException error) {
-      String state = String.valueOf(error.getSQLState());
-      return !state.startsWith("08") && !state.startsWith("57P");
+      String sqlState = String.valueOf(error.getSQLState());
+      return !sqlState.startsWith("08") && !sqlState.startsWith("57P");
     }
 
     private static Result toFailureResult(SQLException rejection) {
-      String state = String.valueOf(rejection.getSQLState());
-      return state.equals(QUERY_CANCELED)
+      String sqlState = String.valueOf(rejection.getSQLState());
+      return sqlState.equals(QUERY_CANCELED_SQLSTATE)
           ? new WriteCheck.Stuck("its statement timeout")
-          : new WriteCheck.Refused(state, String.valueOf(rejection.getMessage()));
+          : new WriteCheck.Refused(sqlState, String.valueOf(rejection.getMessage()));
     }
   }
 }

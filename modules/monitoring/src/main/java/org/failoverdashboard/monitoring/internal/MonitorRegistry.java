@@ -112,9 +112,9 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   /** Starts, restarts and stops monitors to match the inventory. Idempotent. */
   synchronized void reconcile() {
     // Checked twice, because the copy may be loaded or replaced in between.
-    boolean localCopy = inventory.isLocalCopy();
+    boolean usingLocalInventory = inventory.isLocalCopy();
     List<Cluster> clusters = inventory.clusters();
-    localCopy |= inventory.isLocalCopy();
+    usingLocalInventory |= inventory.isLocalCopy();
     Set<ClusterId> clusterIds = clusters.stream().map(Cluster::id).collect(toSet());
     monitors.forEach((id, clusterMonitor) -> {
       if (!clusterIds.contains(id)) {
@@ -131,7 +131,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
                   new ClusterMonitor(
                       cluster, monitoringListener, keepaliveRequester::observed, time));
       clusterMonitor.changed(cluster);
-      clusterMonitor.setLocalCopy(localCopy);
+      clusterMonitor.setLocalCopy(usingLocalInventory);
       for (Node node : cluster.nodes()) {
         nodeIds.add(node.id());
         ensureMonitored(clusterMonitor, cluster, node);
@@ -145,7 +145,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     }
     for (NodeId nodeId : List.copyOf(nodeThreads.keySet())) {
       if (!nodeIds.contains(nodeId)) {
-        stop(nodeId);
+        stopNodeMonitor(nodeId);
         control.forget(nodeId);
         serverStartTimes.remove(nodeId);
       }
@@ -212,27 +212,27 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   synchronized void stopAll() {
     List.copyOf(writeThreads.keySet()).forEach(this::stopWriteProbe);
     for (NodeId node : List.copyOf(nodeThreads.keySet())) {
-      stop(node);
+      stopNodeMonitor(node);
       control.forget(node);
     }
   }
 
   private void ensureMonitored(ClusterMonitor clusterMonitor, Cluster cluster, Node node) {
-    NodeThread current = nodeThreads.get(node.id());
-    if (current != null
-        && current.node().equals(node)
-        && current.monitor().hasTimingOf(cluster.policy())) {
+    NodeThread existingThread = nodeThreads.get(node.id());
+    if (existingThread != null
+        && existingThread.node().equals(node)
+        && existingThread.monitor().hasTimingOf(cluster.policy())) {
       return;
     }
-    JdbcProbeSessions server = new JdbcProbeSessions(node, connector, limiter, probe);
+    JdbcProbeSessions sessions = new JdbcProbeSessions(node, connector, limiter, probe);
     ConnectionThread connections;
-    if (current != null && current.node().address().equals(node.address())) {
+    if (existingThread != null && existingThread.node().address().equals(node.address())) {
       // The idle session stays open, or a crash during this change would leave no evidence.
-      current.thread().interrupt();
-      connections = current.connections();
+      existingThread.thread().interrupt();
+      connections = existingThread.connections();
     } else {
-      stop(node.id());
-      connections = probeConnections(clusterMonitor, node, server);
+      stopNodeMonitor(node.id());
+      connections = probeConnections(clusterMonitor, node, sessions);
     }
     AtomicLong probeCount = new AtomicLong();
     NodeMonitor.Sink sink = createSink(clusterMonitor, node);
@@ -242,20 +242,20 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
           probeCount.incrementAndGet();
         };
     NodeMonitor monitor =
-        new NodeMonitor(server, cluster.policy(), connections.evidence(), countingSink, time);
-    String name = cluster.name() + "-" + node.name();
+        new NodeMonitor(sessions, cluster.policy(), connections.evidence(), countingSink, time);
+    String threadSuffix = cluster.name() + "-" + node.name();
     Thread probeThread =
         startLoop(
-            "watch-" + name,
+            "watch-" + threadSuffix,
             () -> {
-              server.awaitPermit();
+              sessions.awaitPermit();
               monitor.run();
             });
     nodeThreads.put(node.id(), new NodeThread(node, monitor, probeThread, probeCount, connections));
   }
 
   private ConnectionThread probeConnections(
-      ClusterMonitor clusterMonitor, Node node, JdbcProbeSessions server) {
+      ClusterMonitor clusterMonitor, Node node, JdbcProbeSessions sessions) {
     ExitEvidence evidence = new ExitEvidence();
     Runnable onShutdown =
         () ->
@@ -263,31 +263,31 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
                 .ifPresent(it -> it.monitor().reconnect());
     var connections =
         new ConnectionProbe(
-            node.id(), server::openInBackground, clusterMonitor, evidence, onShutdown, time);
+            node.id(), sessions::openInBackground, clusterMonitor, evidence, onShutdown, time);
     return new ConnectionThread(evidence, startLoop("connect-" + node.name(), connections::run));
   }
 
   private void ensureWriteProbe(ClusterMonitor clusterMonitor, Cluster cluster) {
     Policy policy = cluster.policy();
-    WriteThread current = writeThreads.get(cluster.id());
-    if (current != null && current.policy().equals(policy)) {
+    WriteThread existingThread = writeThreads.get(cluster.id());
+    if (existingThread != null && existingThread.policy().equals(policy)) {
       return;
     }
     stopWriteProbe(cluster.id());
     if (policy.writeProbeInterval().isZero()) {
       return;
     }
-    JdbcWriteProbeConnection writer =
+    JdbcWriteProbeConnection writeConnection =
         new JdbcWriteProbeConnection(policy, connector, limiter, control, this::startThread, time);
     WriteProbe writes =
         new WriteProbe(
             clusterMonitor::observations,
             policy,
-            writer,
+            writeConnection,
             (node, check) -> clusterMonitor.recordWriteCheck(node.id(), check),
             time);
     Thread thread = startLoop("write-" + cluster.name(), writes::run);
-    writeThreads.put(cluster.id(), new WriteThread(policy, writer, thread));
+    writeThreads.put(cluster.id(), new WriteThread(policy, writeConnection, thread));
   }
 
   private void stopWriteProbe(ClusterId cluster) {
@@ -297,7 +297,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     }
   }
 
-  private void stop(NodeId node) {
+  private void stopNodeMonitor(NodeId node) {
     NodeThread monitor = nodeThreads.remove(node);
     if (monitor != null) {
       monitor.thread().interrupt();
@@ -374,31 +374,31 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
 
   @Override
   public void recordStreaming(ClusterId cluster, NodeId standby, HostPort from) {
-    monitor(cluster).ifPresent(monitor -> monitor.recordStreaming(standby, from));
+    findMonitor(cluster).ifPresent(monitor -> monitor.recordStreaming(standby, from));
   }
 
   @Override
   public void recordWriteCheck(ClusterId cluster, NodeId node, @Nullable WriteCheck check) {
-    monitor(cluster).ifPresent(monitor -> monitor.recordWriteCheck(node, check));
+    findMonitor(cluster).ifPresent(monitor -> monitor.recordWriteCheck(node, check));
   }
 
   @Override
   public void setFormerPrimaries(ClusterId cluster, Set<NodeId> nodes) {
-    monitor(cluster).ifPresent(monitor -> monitor.setFormerPrimaries(nodes));
+    findMonitor(cluster).ifPresent(monitor -> monitor.setFormerPrimaries(nodes));
   }
 
   @Override
   public void setRejoinFailures(ClusterId cluster, List<RejoinFailure> failures) {
-    monitor(cluster).ifPresent(monitor -> monitor.setRejoinFailures(failures));
+    findMonitor(cluster).ifPresent(monitor -> monitor.setRejoinFailures(failures));
   }
 
   @Override
   public void setExternallyManaged(ClusterId cluster, boolean external) {
     keepaliveRequester.setExternallyManaged(cluster, external);
-    monitor(cluster).ifPresent(monitor -> monitor.setExternallyManaged(external));
+    findMonitor(cluster).ifPresent(monitor -> monitor.setExternallyManaged(external));
   }
 
-  private Optional<ClusterMonitor> monitor(ClusterId cluster) {
+  private Optional<ClusterMonitor> findMonitor(ClusterId cluster) {
     return Optional.ofNullable(monitors.get(cluster));
   }
 
@@ -438,7 +438,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
 
   @Override
   public Optional<ClusterObserved> cluster(ClusterId id) {
-    return monitor(id).map(ClusterMonitor::current);
+    return findMonitor(id).map(ClusterMonitor::current);
   }
 
   @Override

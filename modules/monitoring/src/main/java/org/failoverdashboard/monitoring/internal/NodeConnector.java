@@ -67,11 +67,11 @@ final class NodeConnector {
    * @throws SQLException from the driver, or with SQLSTATE 58P01 if the password is unavailable
    */
   Connection open(Node node) throws SQLException {
-    return configure(connect(node, credentials(node).database(), SHORT_TIMEOUT, Map.of()));
+    return configureSession(connect(node, credentials(node).database(), SHORT_TIMEOUT, Map.of()));
   }
 
   Connection openIn(String database, Node node) throws SQLException {
-    return configure(connect(node, database, SHORT_TIMEOUT, Map.of()));
+    return configureSession(connect(node, database, SHORT_TIMEOUT, Map.of()));
   }
 
   /**
@@ -94,7 +94,7 @@ final class NodeConnector {
 
   /** Connects with a long timeout, for non-urgent work. */
   Connection openWithLongTimeout(Node node) throws SQLException {
-    return configure(connect(node, credentials(node).database(), LONG_TIMEOUT, Map.of()));
+    return configureSession(connect(node, credentials(node).database(), LONG_TIMEOUT, Map.of()));
   }
 
   private Connection connect(
@@ -127,7 +127,7 @@ final class NodeConnector {
     return connection;
   }
 
-  private static Connection configure(Connection connection) throws SQLException {
+  private static Connection configureSession(Connection connection) throws SQLException {
     try {
       applyServerCommitLevel(connection);
       return connection;
@@ -143,14 +143,14 @@ final class NodeConnector {
    */
   private static void applyServerCommitLevel(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      String source;
+      String settingSource;
       try (ResultSet row = statement.executeQuery(COMMIT_SOURCE_SQL)) {
         row.next();
-        source = row.getString(1);
+        settingSource = row.getString(1);
       }
-      if (!source.equals("session")) {
+      if (!settingSource.equals("session")) {
         String commitLevel =
-            source.equals("files") ? ServerSettingsSql.SYNCHRONOUS_COMMIT_SQL : "'on'";
+            settingSource.equals("files") ? ServerSettingsSql.SYNCHRONOUS_COMMIT_SQL : "'on'";
         statement.execute("select set_config('synchronous_commit', " + commitLevel + ", false)");
       }
     }

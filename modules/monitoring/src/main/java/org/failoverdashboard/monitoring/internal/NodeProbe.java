@@ -35,10 +35,10 @@ final class NodeProbe {
   /**
    * object_not_in_prerequisite_state: a standby function was called on a primary, or the reverse.
    */
-  private static final String WRONG_RECOVERY_STATE = "55000";
+  private static final String WRONG_STATE_SQLSTATE = "55000";
 
   /** insufficient_privilege: the role is not a member of pg_monitor. */
-  private static final String INSUFFICIENT_PRIVILEGE = "42501";
+  private static final String NO_PRIVILEGE_SQLSTATE = "42501";
 
   /** lock_not_available. */
   private static final String LOCK_NOT_AVAILABLE = "55P03";
@@ -104,7 +104,7 @@ final class NodeProbe {
   private final Map<Connection, Known> servers = Collections.synchronizedMap(new WeakHashMap<>());
 
   /** Cached per connection, because role settings apply at session start. */
-  private final Map<Connection, ProbeStatement.Sources> sources =
+  private final Map<Connection, ProbeStatement.Sources> sourcesByConnection =
       Collections.synchronizedMap(new WeakHashMap<>());
 
   NodeProbe(Time time) {
@@ -115,13 +115,13 @@ final class NodeProbe {
   ServerState read(Connection connection) throws SQLException {
     Known known = servers.getOrDefault(connection, Known.INITIAL);
     try {
-      ServerState state = readOnce(connection, known);
-      return known.contradicts(state) ? readOnce(connection, known.reset()) : state;
+      ServerState state = readStateOnce(connection, known);
+      return known.contradicts(state) ? readStateOnce(connection, known.reset()) : state;
     } catch (SQLException failure) {
       return switch (String.valueOf(failure.getSQLState())) {
-        case WRONG_RECOVERY_STATE -> readOnce(connection, known.reset());
-        case INSUFFICIENT_PRIVILEGE -> readOnce(connection, known.withoutFiles());
-        case LOCK_NOT_AVAILABLE -> readOnce(connection, known.skipExemptions(time.nanoTime()));
+        case WRONG_STATE_SQLSTATE -> readStateOnce(connection, known.reset());
+        case NO_PRIVILEGE_SQLSTATE -> readStateOnce(connection, known.withoutFiles());
+        case LOCK_NOT_AVAILABLE -> readStateOnce(connection, known.skipExemptions(time.nanoTime()));
         default -> throw failure;
       };
     }
@@ -132,8 +132,8 @@ final class NodeProbe {
     return servers.containsKey(connection);
   }
 
-  private ServerState readOnce(Connection connection, Known known) throws SQLException {
-    ProbeStatement.Sources sources = sources(connection);
+  private ServerState readStateOnce(Connection connection, Known known) throws SQLException {
+    ProbeStatement.Sources sources = settingSources(connection);
     long startNanos = time.nanoTime();
     boolean withExemptions = known.needsExemptions(startNanos);
     String sql = sources.applyTo(known.sql(withExemptions));
@@ -142,14 +142,14 @@ final class NodeProbe {
       row.next();
       Duration roundTrip = Duration.ofNanos(time.nanoTime() - startNanos);
       ServerState state = parseState(row, isReadOnly(connection, row), known.before(), roundTrip);
-      Long exemptionsNanos = withExemptions ? Long.valueOf(startNanos) : known.exemptNanos();
-      servers.put(connection, new Known(known.files(), state, exemptionsNanos));
+      Long exemptionsReadNanos = withExemptions ? Long.valueOf(startNanos) : known.exemptNanos();
+      servers.put(connection, new Known(known.files(), state, exemptionsReadNanos));
       return state;
     }
   }
 
-  private ProbeStatement.Sources sources(Connection connection) throws SQLException {
-    ProbeStatement.Sources cachedSources = sources.get(connection);
+  private ProbeStatement.Sources settingSources(Connection connection) throws SQLException {
+    ProbeStatement.Sources cachedSources = sourcesByConnection.get(connection);
     if (cachedSources != null) {
       return cachedSources;
     }
@@ -158,7 +158,7 @@ final class NodeProbe {
       row.next();
       ProbeStatement.Sources newSources =
           new ProbeStatement.Sources(row.getString(1), row.getString(2));
-      sources.put(connection, newSources);
+      sourcesByConnection.put(connection, newSources);
       return newSources;
     }
   }
@@ -171,10 +171,10 @@ final class NodeProbe {
       return readOnlyByDefault;
     }
     try (Statement statement = connection.createStatement();
-        ResultSet writers =
+        ResultSet writerRows =
             statement.executeQuery("select " + ServerSettingsSql.HAS_READ_WRITE_OVERRIDE)) {
-      writers.next();
-      return !writers.getBoolean(1);
+      writerRows.next();
+      return !writerRows.getBoolean(1);
     }
   }
 
@@ -220,19 +220,19 @@ final class NodeProbe {
   }
 
   private static @Nullable Receiver parseReceiver(ResultSet row) throws SQLException {
-    String status = row.getString(6);
-    if (status == null) {
+    String receiverStatus = row.getString(6);
+    if (receiverStatus == null) {
       return row.getBoolean(22) ? Receiver.connecting() : null;
     }
-    long ageMs = row.getLong(10);
-    Duration age = row.wasNull() ? null : Duration.ofMillis(ageMs);
+    long messageAgeMs = row.getLong(10);
+    Duration messageAge = row.wasNull() ? null : Duration.ofMillis(messageAgeMs);
     OffsetDateTime lastMessageAt = row.getObject(21, OffsetDateTime.class);
     return new Receiver(
-        status,
+        receiverStatus,
         row.getString(7),
         row.getInt(8),
         row.getInt(9),
-        age,
+        messageAge,
         lastMessageAt == null ? null : lastMessageAt.toInstant());
   }
 

@@ -133,10 +133,10 @@ final class ProbeStatement {
     String applyTo(String statement) {
       return STATEMENT_CACHE
           .computeIfAbsent(this, _ -> new ConcurrentHashMap<>())
-          .computeIfAbsent(statement, this::substitute);
+          .computeIfAbsent(statement, this::substituteSettings);
     }
 
-    private String substitute(String statement) {
+    private String substituteSettings(String statement) {
       return statement
           .replace(
               READ_ONLY_SQL,

@@ -54,14 +54,14 @@ final class SaltedPasswordCache {
   /** Concurrent callers may both derive the same key, so that neither blocks. */
   private SecretKey lookUpOrDerive(PBEKeySpec password, Derivation derivation)
       throws InvalidKeySpecException {
-    String name = cacheKey(password);
-    SecretKey before = keys.getIfPresent(name);
-    if (before != null) {
-      return before;
+    String cacheKey = cacheKey(password);
+    SecretKey cachedKey = keys.getIfPresent(cacheKey);
+    if (cachedKey != null) {
+      return cachedKey;
     }
     SecretKey derivedKey = derivation.of(password);
     SecretKey keyCopy = new SecretKeySpec(derivedKey.getEncoded(), derivedKey.getAlgorithm());
-    keys.put(name, keyCopy);
+    keys.put(cacheKey, keyCopy);
     return keyCopy;
   }
 
@@ -73,7 +73,7 @@ final class SaltedPasswordCache {
             .putInt(password.getIterationCount())
             .putInt(password.getKeyLength())
             .array());
-    String secret = String.valueOf(password.getPassword());
-    return HexFormat.of().formatHex(digest.digest(secret.getBytes(StandardCharsets.UTF_8)));
+    String passwordText = String.valueOf(password.getPassword());
+    return HexFormat.of().formatHex(digest.digest(passwordText.getBytes(StandardCharsets.UTF_8)));
   }
 }

@@ -19,12 +19,12 @@ import javax.crypto.spec.PBEKeySpec;
  */
 final class ScramProvider extends Provider {
   private static final long serialVersionUID = 1;
-  private static final String NAME = "failover-dashboard";
+  private static final String PROVIDER_NAME = "failover-dashboard";
   private static final String SERVICE_TYPE = "SecretKeyFactory";
   private static final String ALGORITHM = "PBKDF2WithHmacSHA256";
 
   private ScramProvider(Provider platformProvider) {
-    super(NAME, "1", "Caches the salted passwords of monitored servers");
+    super(PROVIDER_NAME, "1", "Caches the salted passwords of monitored servers");
     putService(
         new Service(
             this, SERVICE_TYPE, ALGORITHM, Derivation.class.getName(), List.of(), Map.of()) {
@@ -38,7 +38,7 @@ final class ScramProvider extends Provider {
   /** Installs the provider for the whole JVM. Idempotent. */
   static void install() {
     try {
-      if (Security.getProvider(NAME) == null) {
+      if (Security.getProvider(PROVIDER_NAME) == null) {
         Provider platformProvider = SecretKeyFactory.getInstance(ALGORITHM).getProvider();
         Security.insertProviderAt(new ScramProvider(platformProvider), 1);
       }
@@ -49,7 +49,7 @@ final class ScramProvider extends Provider {
   }
 
   static void uninstall() {
-    Security.removeProvider(NAME);
+    Security.removeProvider(PROVIDER_NAME);
   }
 
   private static final class Derivation extends SecretKeyFactorySpi {
@@ -61,8 +61,8 @@ final class ScramProvider extends Provider {
 
     @Override
     protected SecretKey engineGenerateSecret(KeySpec spec) throws InvalidKeySpecException {
-      return spec instanceof PBEKeySpec password
-          ? SaltedPasswordCache.key(password, factory::generateSecret)
+      return spec instanceof PBEKeySpec keySpec
+          ? SaltedPasswordCache.key(keySpec, factory::generateSecret)
           : factory.generateSecret(spec);
     }
 

@@ -24,7 +24,7 @@ record TimelineHistoryFiles(NodeConnections connections) implements TimelineRead
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
   /** insufficient_privilege: asking again would not help. */
-  private static final String INSUFFICIENT_PRIVILEGE = "42501";
+  private static final String NO_PRIVILEGE_SQLSTATE = "42501";
 
   private static final String FILE_STATUS_SQL =
       """
@@ -43,7 +43,7 @@ record TimelineHistoryFiles(NodeConnections connections) implements TimelineRead
               new NodeException(
                   FailureKind.ERROR, "has no history file for its timeline " + timeline));
     } catch (SQLException failure) {
-      if (INSUFFICIENT_PRIVILEGE.equals(failure.getSQLState())) {
+      if (NO_PRIVILEGE_SQLSTATE.equals(failure.getSQLState())) {
         return null;
       }
       throw JdbcProbeSessions.translateFailure(failure);
@@ -55,7 +55,7 @@ record TimelineHistoryFiles(NodeConnections connections) implements TimelineRead
    * have been deleted.
    */
   private Optional<TimelineHistory> readHistory(Node node, int timeline) throws SQLException {
-    String name = "%08X.history".formatted(timeline);
+    String fileName = "%08X.history".formatted(timeline);
     FileStatus file =
         connections.with(
             node,
@@ -66,12 +66,12 @@ record TimelineHistoryFiles(NodeConnections connections) implements TimelineRead
                     FILE_STATUS_SQL,
                     row ->
                         new FileStatus(row.getBoolean(1), Sql.instantOrNull(row, "modification")),
-                    name));
+                    fileName));
     if (file.written() == null) {
       return Optional.empty();
     }
-    String text = file.readable() ? readFile(node, name) : readAsStandby(node, timeline);
-    return Optional.of(TimelineHistory.parse(timeline, text).since(file.written()))
+    String historyText = file.readable() ? readFile(node, fileName) : readAsStandby(node, timeline);
+    return Optional.of(TimelineHistory.parse(timeline, historyText).since(file.written()))
         .filter(history -> !history.ended().isEmpty());
   }
 

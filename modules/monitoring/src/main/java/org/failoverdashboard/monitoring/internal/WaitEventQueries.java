@@ -66,13 +66,13 @@ final class WaitEventQueries {
 
   private static List<BlockingSession> findBlockers(Connection connection, String startupWait)
       throws SQLException {
-    boolean lock = startupWait.startsWith("Lock/");
-    if (!lock && !startupWait.equals("IPC/RecoveryConflictSnapshot")) {
+    boolean waitsForLock = startupWait.startsWith("Lock/");
+    if (!waitsForLock && !startupWait.equals("IPC/RecoveryConflictSnapshot")) {
       return List.of();
     }
     return Sql.list(
         connection,
-        lock ? LOCK_HOLDERS_SQL : OLDEST_SNAPSHOTS_SQL,
+        waitsForLock ? LOCK_HOLDERS_SQL : OLDEST_SNAPSHOTS_SQL,
         row -> new BlockingSession(row.getInt(1), row.getString(2)));
   }
 }

@@ -23,11 +23,11 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  */
 final class WaitEventSampler {
   private static final Logger LOG = System.getLogger(WaitEventSampler.class.getName());
-  private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(500);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(15);
 
   /** Beyond {@code max_standby_streaming_delay}, a standby cancels even the shortest queries. */
-  private static final String RECOVERY_CONFLICT = "40001";
+  private static final String RECOVERY_CONFLICT_SQLSTATE = "40001";
 
   private final NodeConnector connector;
   private final ConnectLimiter limiter;
@@ -53,7 +53,7 @@ final class WaitEventSampler {
   void startIfNeeded(ClusterMonitor monitor, Node node) {
     if (monitor.needsWaitSamples(node.id())) {
       samplerThreads.computeIfAbsent(
-          node.id(), _ -> threads.apply("lag-" + node.name(), () -> run(monitor, node)));
+          node.id(), _ -> threads.apply("lag-" + node.name(), () -> runSampler(monitor, node)));
     }
   }
 
@@ -64,9 +64,9 @@ final class WaitEventSampler {
     }
   }
 
-  private void run(ClusterMonitor monitor, Node node) {
+  private void runSampler(ClusterMonitor monitor, Node node) {
     try {
-      time.sleep(sample(monitor, node) ? INTERVAL : RETRY_DELAY);
+      time.sleep(sampleWaitEvents(monitor, node) ? SAMPLE_INTERVAL : RETRY_DELAY);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } finally {
@@ -75,7 +75,7 @@ final class WaitEventSampler {
   }
 
   /** Returns whether sampling may start again without a long pause. */
-  private boolean sample(ClusterMonitor monitor, Node node) throws InterruptedException {
+  private boolean sampleWaitEvents(ClusterMonitor monitor, Node node) throws InterruptedException {
     if (!limiter.tryAcquire()) {
       return false;
     }
@@ -88,11 +88,11 @@ final class WaitEventSampler {
           return false;
         }
         monitor.addWaitSample(node.id(), sample);
-        time.sleep(INTERVAL);
+        time.sleep(SAMPLE_INTERVAL);
       }
       return true;
     } catch (SQLException failure) {
-      if (RECOVERY_CONFLICT.equals(failure.getSQLState())) {
+      if (RECOVERY_CONFLICT_SQLSTATE.equals(failure.getSQLState())) {
         return true;
       }
       LOG.log(

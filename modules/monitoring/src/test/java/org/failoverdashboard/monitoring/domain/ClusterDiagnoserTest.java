@@ -28,14 +28,14 @@ class ClusterDiagnoserTest {
       ObservationScenario.healthy("eu", "us", "ap");
 
   @Test
-  void unknownBeforeFirstProbe() {
+  void diagnosisIsUnknownBeforeFirstProbe() {
     assertThat(diagnosisKind(ObservationScenario.withNodes("eu", "us"))).isEqualTo(Kind.UNKNOWN);
     assertThat(diagnosisKind(ObservationScenario.withNodes("eu", "us").withoutPrimary()))
         .isEqualTo(Kind.UNKNOWN);
   }
 
   @Test
-  void healthyWhenAllStandbysStream() {
+  void clusterIsHealthyWhenAllStandbysStream() {
     assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.HEALTHY);
   }
 
@@ -48,7 +48,7 @@ class ClusterDiagnoserTest {
   }
 
   @Test
-  void degradedWhenStandbyIsDisconnected() {
+  void clusterIsDegradedWhenStandbyIsDisconnected() {
     observationScenario.at(250).responds("us", disconnectedStandby("0/1000"));
 
     assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.DEGRADED);
@@ -56,14 +56,14 @@ class ClusterDiagnoserTest {
   }
 
   @Test
-  void degradedWhenStandbyIsDown() {
+  void clusterIsDegradedWhenStandbyIsDown() {
     observationScenario.at(250).fails("ap", FailureKind.REFUSED);
 
     assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.DEGRADED);
   }
 
   @Test
-  void twoPrimariesWhenTwoNodesAcceptWrites() {
+  void diagnosesTwoPrimariesWhenTwoNodesAcceptWrites() {
     observationScenario.at(250).responds("us", primary("0/2000"));
 
     assertThat(diagnose(observationScenario).kind()).isEqualTo(Kind.TWO_PRIMARIES);
@@ -82,7 +82,7 @@ class ClusterDiagnoserTest {
   @EnumSource(
       value = FailureKind.class,
       names = {"AUTHENTICATION", "NO_PASSWORD", "TOO_MANY_CONNECTIONS", "ERROR"})
-  void twoPrimariesWhenFormerPrimaryRejectsConnections(FailureKind kind) {
+  void diagnosesTwoPrimariesWhenFormerPrimaryRejectsConnections(FailureKind kind) {
     observationScenario.at(250).fails("eu", FailureKind.REFUSED).responds("us", primary("0/2000"));
     observationScenario.withPrimary("us").responds("ap", standbyOf("us", "0/2000"));
     assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.DEGRADED);
@@ -115,7 +115,7 @@ class ClusterDiagnoserTest {
 
   /** On Debian, all servers share this name, and each has its own pg_hba.conf. */
   @Test
-  void rebuiltFormerPrimaryIsRecognizedByReceiverCount() {
+  void rebuiltFormerPrimaryIsRecognizedByWalReceiverCount() {
     String name = "15/main";
     observationScenario.at(250).responds("eu", withReceiverName(name, primary("0/1000")));
     observationScenario.at(300).withPrimary("us").fails("eu", FailureKind.AUTHENTICATION);
@@ -149,7 +149,7 @@ class ClusterDiagnoserTest {
   }
 
   @Test
-  void noPrimaryWhenPublishedPrimaryIsNotWritable() {
+  void diagnosesNoPrimaryWhenPublishedPrimaryIsNotWritable() {
     observationScenario.at(250).responds("eu", disconnectedStandby("0/1000"));
     assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.NO_PRIMARY);
 
@@ -168,7 +168,7 @@ class ClusterDiagnoserTest {
 
   /** For example, a Patroni standby cluster that is declared on its own. */
   @Test
-  void followingWhenStandbysHaveExternalUpstream() {
+  void diagnosesStandbyClusterWhenStandbysHaveExternalUpstream() {
     ObservationScenario standbys = ObservationScenario.withNodes("eu", "us").withoutPrimary().at(0);
     standbys.responds("eu", standbyOf("other", "0/1000")).responds("us", standbyOf("eu", "0/1000"));
 
@@ -184,7 +184,7 @@ class ClusterDiagnoserTest {
   }
 
   @Test
-  void noPrimaryWhenOnlyStandbysRespond() {
+  void diagnosesNoPrimaryWhenOnlyStandbysRespond() {
     observationScenario.at(250).fails("eu", FailureKind.REFUSED).withoutPrimary();
 
     assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.NO_PRIMARY);
@@ -192,7 +192,7 @@ class ClusterDiagnoserTest {
   }
 
   @Test
-  void unknownWhenObservationsAreStale() {
+  void diagnosisIsUnknownWhenObservationsAreStale() {
     observationScenario.at(observationScenario.observations().staleAfter().toMillis() + 1);
 
     assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.UNKNOWN);
@@ -209,7 +209,7 @@ class ClusterDiagnoserTest {
         "AUTHENTICATION",
         "ERROR"
       })
-  void rejectingWhenPrimaryReturnsError(FailureKind kind) {
+  void primaryIsDiagnosedAsRejectingWhenItReturnsError(FailureKind kind) {
     observationScenario.at(250).fails("eu", kind);
     disconnectStandbysAt(300);
 
@@ -220,7 +220,7 @@ class ClusterDiagnoserTest {
   @EnumSource(
       value = FailureKind.class,
       names = {"CONNECTION_LOST", "NOT_POSTGRESQL", "UNTRUSTED"})
-  void suspectedWhenFailureIsInconclusive(FailureKind kind) {
+  void primaryIsSuspectedWhenFailureIsInconclusive(FailureKind kind) {
     observationScenario.at(250).fails("eu", kind);
     disconnectStandbysAt(300);
 
@@ -231,7 +231,7 @@ class ClusterDiagnoserTest {
   @EnumSource(
       value = FailureKind.class,
       names = {"REFUSED", "RESET"})
-  void deadImmediatelyWhenStoppedAndNoStandbyStreams(FailureKind kind) {
+  void stoppedPrimaryIsDeadImmediatelyWhenNoStandbyStreams(FailureKind kind) {
     observationScenario.at(250).fails("eu", kind);
     disconnectStandbysAt(251);
 
@@ -240,7 +240,7 @@ class ClusterDiagnoserTest {
   }
 
   @Test
-  void suspectedUntilEveryStandbyIsProbedAgain() {
+  void primaryIsSuspectedUntilEveryStandbyIsProbedAgain() {
     observationScenario
         .at(250)
         .fails("eu", FailureKind.REFUSED)
@@ -253,7 +253,7 @@ class ClusterDiagnoserTest {
   }
 
   @Test
-  void suspectedUntilLastStandbyDisconnects() {
+  void primaryIsSuspectedUntilLastStandbyDisconnects() {
     observationScenario
         .at(250)
         .fails("eu", FailureKind.REFUSED)
@@ -268,7 +268,7 @@ class ClusterDiagnoserTest {
   }
 
   @Test
-  void unreachableStandbyDoesNotDelayConfirmation() {
+  void unreachableStandbyDoesNotDelayFailureConfirmation() {
     observationScenario
         .at(250)
         .fails("eu", FailureKind.REFUSED)
@@ -293,7 +293,7 @@ class ClusterDiagnoserTest {
   @EnumSource(
       value = FailureKind.class,
       names = {"TIMED_OUT", "UNROUTABLE", "UNRESOLVED"})
-  void deadAfterTimeoutWhenStandbysAlsoLostContact(FailureKind kind) {
+  void primaryIsDeadAfterTimeoutWhenStandbysAlsoLostContact(FailureKind kind) {
     observationScenario.at(100).fails("eu", kind);
     disconnectStandbysAt(600);
 
@@ -301,7 +301,7 @@ class ClusterDiagnoserTest {
   }
 
   @Test
-  void suspectedWhileStandbyHasRecentMessage() {
+  void primaryIsOnlySuspectedWhileStandbyHasRecentWalMessage() {
     observationScenario.at(100).fails("eu", FailureKind.TIMED_OUT);
     observationScenario.at(400).responds("us", standbyOf("eu", "0/2000"));
     disconnectStandbysAt(700);
@@ -329,7 +329,7 @@ class ClusterDiagnoserTest {
   @EnumSource(
       value = FailureKind.class,
       names = {"REFUSED", "RESET", "TIMED_OUT", "UNROUTABLE", "UNRESOLVED"})
-  void unreachableWhileStandbyStillStreams(FailureKind kind) {
+  void primaryIsOnlyUnreachableWhileStandbyStillStreams(FailureKind kind) {
     observationScenario.at(100).fails("eu", kind);
     observationScenario.at(700).responds("us", standbyOf("eu", "0/2000"));
     observationScenario.responds("ap", disconnectedStandby("0/2000"));
@@ -465,7 +465,7 @@ class ClusterDiagnoserTest {
   }
 
   @Test
-  void resetShortlyAfterServerErrorIsOnlySuspected() {
+  void connectionResetSoonAfterServerErrorLeavesPrimarySuspected() {
     observationScenario
         .at(250)
         .fails("eu", FailureKind.CONNECTION_LOST)
@@ -487,7 +487,7 @@ class ClusterDiagnoserTest {
   }
 
   @Test
-  void refusalShortlyAfterServerErrorIsDead() {
+  void connectionRefusalSoonAfterServerErrorMeansPrimaryIsDead() {
     observationScenario
         .at(250)
         .fails("eu", FailureKind.STARTING_UP)
@@ -500,7 +500,7 @@ class ClusterDiagnoserTest {
 
   /** A server in crash recovery on a busy host may take seconds to say so again. */
   @Test
-  void timeoutShortlyAfterServerErrorIsOnlySuspected() {
+  void timeoutSoonAfterServerErrorLeavesPrimarySuspected() {
     observationScenario
         .at(250)
         .fails("eu", FailureKind.CONNECTION_LOST)
@@ -539,7 +539,7 @@ class ClusterDiagnoserTest {
   }
 
   @Test
-  void suspectedWhileReceiverIsConnecting() {
+  void primaryIsOnlySuspectedWhileWalReceiverIsConnecting() {
     observationScenario
         .at(250)
         .fails("eu", FailureKind.REFUSED)
@@ -598,7 +598,7 @@ class ClusterDiagnoserTest {
 
   @ParameterizedTest
   @EnumSource(value = FailureKind.class, names = "DATA_MISSING", mode = Mode.EXCLUDE)
-  void neverDeadWhileReachableStandbyStreams(FailureKind kind) {
+  void primaryIsNeverDeadWhileReachableStandbyStreams(FailureKind kind) {
     for (long ms = 1; ms < 10_000; ms += 333) {
       observationScenario.at(ms).fails("eu", kind).responds("us", disconnectedStandby("0/1000"));
       observationScenario.responds("ap", standbyOf("eu", "0/1000", Duration.ofMinutes(1)));
@@ -610,7 +610,7 @@ class ClusterDiagnoserTest {
 
   @ParameterizedTest
   @EnumSource(value = FailureKind.class, names = "DATA_MISSING", mode = Mode.EXCLUDE)
-  void neverDeadWhenNoStandbyResponds(FailureKind kind) {
+  void primaryIsNeverDeadWhenNoStandbyResponds(FailureKind kind) {
     for (long ms = 1; ms < 10_000; ms += 333) {
       observationScenario
           .at(ms)
@@ -625,7 +625,7 @@ class ClusterDiagnoserTest {
 
   @ParameterizedTest
   @EnumSource(value = FailureKind.class, names = "DATA_MISSING", mode = Mode.EXCLUDE)
-  void neverDeadWithoutStandbyResponseSinceFailure(FailureKind kind) {
+  void primaryIsNeverDeadWithoutStandbyResponseSinceFailure(FailureKind kind) {
     observationScenario
         .at(100)
         .responds("us", disconnectedStandby("0/1000"))

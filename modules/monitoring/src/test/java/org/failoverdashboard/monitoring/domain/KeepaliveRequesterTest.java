@@ -24,7 +24,7 @@ class KeepaliveRequesterTest {
   private final KeepaliveRequester requester = new KeepaliveRequester(standby, time);
 
   @Test
-  void restoresSettingAtOnceAndReloadsWhenPrimaryResponds() throws Exception {
+  void restoresReceiverTimeoutImmediatelyAndReloadsWhenPrimaryResponds() throws Exception {
     standby.writtenValue = "30s";
 
     requester.observed(withUnresponsivePrimary());
@@ -39,7 +39,7 @@ class KeepaliveRequesterTest {
 
   /** Otherwise the receiver would exit without requesting a keepalive. */
   @Test
-  void addsLastMessageAgeBeforePostgres16() throws Exception {
+  void addsLastMessageAgeToReceiverTimeoutBeforePostgres16() throws Exception {
     ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us").at(1_900);
     standby.probeState = standbyOf("eu", "0/1000", Duration.ofSeconds(7), 150_020);
     requester.observed(
@@ -51,7 +51,7 @@ class KeepaliveRequesterTest {
 
   /** The reload arrives three round trips later. */
   @Test
-  void addsNetworkDelayForDistantStandby() throws Exception {
+  void addsNetworkDelayToReceiverTimeoutOfDistantStandby() throws Exception {
     ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us").at(1_900);
     standby.probeState = standbyOf("eu", "0/1000", Duration.ofSeconds(7), 150_020);
     standby.roundTrip = Duration.ofMillis(200);
@@ -76,7 +76,7 @@ class KeepaliveRequesterTest {
   }
 
   @Test
-  void removesValueLeftByStoppedInstance() throws Exception {
+  void removesReceiverTimeoutLeftByStoppedInstance() throws Exception {
     standby.writtenValue = "3500000us";
 
     requester.observed(withUnresponsivePrimary());
@@ -99,7 +99,7 @@ class KeepaliveRequesterTest {
   }
 
   @Test
-  void keepsValueRestoredByAnotherInstance() throws Exception {
+  void keepsReceiverTimeoutRestoredByAnotherInstance() throws Exception {
     standby.writtenValue = "1000000us";
     standby.restoredValue = "5min";
 
@@ -110,7 +110,7 @@ class KeepaliveRequesterTest {
   }
 
   @Test
-  void retriesFailedRestoreWhenPrimaryResponds() throws Exception {
+  void retriesRestoringReceiverTimeoutWhenPrimaryResponds() throws Exception {
     standby.writtenValue = "30s";
     standby.unreachableAfterReload = true;
 

@@ -47,7 +47,7 @@ class NodeMonitorTest {
   }
 
   @Test
-  void timeoutIsDatedAtProbeStart() {
+  void timedOutProbeIsTimestampedWithItsStartTime() {
     disconnects.add(FailureKind.TIMED_OUT);
 
     runMonitor();

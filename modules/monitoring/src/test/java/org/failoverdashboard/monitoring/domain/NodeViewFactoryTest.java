@@ -65,7 +65,7 @@ class NodeViewFactoryTest {
   }
 
   @Test
-  void readOnlyPrimaryIsFencedAndUnpublishedWriterIsStray() {
+  void readOnlyPrimaryShowsAsFencedAndUnpublishedWriterAsStray() {
     observationScenario.responds("eu", readOnlyPrimary("0/1000"));
     assertThat(view("eu").state()).isEqualTo(NodeState.FENCED);
 
@@ -82,7 +82,7 @@ class NodeViewFactoryTest {
 
   /** Exempt sessions can disable read-only mode and commit. A quiesced primary has no sessions. */
   @Test
-  void fenceWithExemptionsIsShownAsStray() {
+  void partiallyFencedNodeIsShownAsStrayPrimary() {
     observationScenario.responds("eu", withExemptions(readOnlyPrimary("0/1000"), "DATABASE app"));
     assertThat(view("eu").state()).isEqualTo(NodeState.FENCED);
 
@@ -168,7 +168,7 @@ class NodeViewFactoryTest {
   }
 
   @Test
-  void sinceChangesOnlyWithState() {
+  void stateTimestampChangesOnlyWhenStateChanges() {
     NodeView first = view("us");
     observationScenario.at(1_000).responds("us", standbyOf("eu", "0/2000"));
     NodeView second = view("us", first);

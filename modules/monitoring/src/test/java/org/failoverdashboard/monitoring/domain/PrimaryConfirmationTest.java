@@ -26,7 +26,7 @@ class PrimaryConfirmationTest {
           .responds("a", ServerStates.synchronousPrimary("0/1000", "ANY 1 (b, c)", SENDER_TO_B));
 
   @Test
-  void waitsUntilEveryNodeWasProbed() {
+  void primaryIsNotRoutedUntilEveryNodeWasProbed() {
     scenario.responds("b", STANDBY);
     assertThat(isRouted(true)).isFalse();
     scenario.responds("c", STANDBY);
@@ -34,7 +34,7 @@ class PrimaryConfirmationTest {
   }
 
   @Test
-  void isolatedPrimaryNeedsTheControlDatabase() {
+  void routingToIsolatedPrimaryRequiresControlDatabase() {
     scenario.fails("b", FailureKind.REFUSED).fails("c", FailureKind.REFUSED);
     assertThat(isRouted(true)).isFalse();
     assertThat(isRouted(false)).isTrue();
@@ -43,7 +43,7 @@ class PrimaryConfirmationTest {
   }
 
   @Test
-  void synchronousStandbyConfirmsUnlessPolicyAllowsLoss() {
+  void synchronousStandbyConfirmsPrimaryUnlessPolicyAllowsLoss() {
     scenario.responds("b", STANDBY).fails("c", FailureKind.REFUSED);
     assertThat(isRouted(true)).isTrue();
     scenario.withPolicy(Policy.FASTEST.with(PolicyField.MAX_LOSS_BYTES, 1L));
@@ -51,13 +51,13 @@ class PrimaryConfirmationTest {
   }
 
   @Test
-  void detachedStandbyDoesNotConfirm() {
+  void detachedStandbyDoesNotConfirmPrimary() {
     scenario.responds("b", ServerStates.detachedStandby("0/1000")).fails("c", FailureKind.REFUSED);
     assertThat(isRouted(true)).isFalse();
   }
 
   @Test
-  void asynchronousPrimaryNeedsAllNodes() {
+  void confirmingAsynchronousPrimaryRequiresAllNodes() {
     scenario
         .responds("a", ServerStates.primary("0/1000", SENDER_TO_B))
         .responds("b", STANDBY)

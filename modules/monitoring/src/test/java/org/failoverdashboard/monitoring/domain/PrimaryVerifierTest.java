@@ -69,7 +69,7 @@ class PrimaryVerifierTest {
     "7, 1, 0/F00, false",
     "7, 2, 0/F00, false"
   })
-  void comparesIdentifierTimelineAndPosition(
+  void verifiesPrimaryBySystemIdentifierTimelineAndWalPosition(
       String systemId, int timeline, String position, boolean accepted) {
     assertThat(accepts(1, systemId, timeline, position)).isEqualTo(accepted);
   }
@@ -82,13 +82,13 @@ class PrimaryVerifierTest {
   }
 
   @Test
-  void acceptsTheRightVolumeAfterAWrongOne() {
+  void acceptsPrimaryOnceCorrectDataVolumeReplacesWrongOne() {
     assertThat(accepts(1, "7", 1, "0/F00")).isFalse();
     assertThat(accepts(2, "7", 1, "0/1000")).isTrue();
   }
 
   @Test
-  void acceptsRestoreWhenStandbysAreInMaintenance() {
+  void acceptsRestoredPrimaryWhenStandbysAreInMaintenance() {
     assertThat(accepts(1, "7", 2, "0/F00")).isFalse();
     observations =
         observations.with(
@@ -116,7 +116,7 @@ class PrimaryVerifierTest {
     "8, 1, 180000, false",
     "7, 1, 180000, false"
   })
-  void upgradeOrRestoreNeedsAnOperator(
+  void upgradedOrRestoredPrimaryRequiresOperator(
       String systemId, int timeline, int newVersion, boolean dataReplaced) {
     version = newVersion;
     for (int probe = 0; probe < 3; probe++) {
@@ -128,7 +128,7 @@ class PrimaryVerifierTest {
   }
 
   @Test
-  void maintenanceAppliesOnlyToLaterRestarts() {
+  void maintenanceExemptsOnlyLaterRestartsFromVerification() {
     assertThat(accepts(1, "8", 1, "0/F00")).isFalse();
     observations =
         observations.with(

@@ -17,7 +17,7 @@ final class RoundTripEstimatorTest {
   private final RoundTripEstimator roundTripEstimator = new RoundTripEstimator();
 
   @Test
-  void usesLargestOfFewSamplesUntilItExpires() {
+  void estimateIsLargestOfFewSamplesUntilItExpires() {
     assertThat(roundTripToUsNodeAt(0)).isEmpty();
 
     recordSample(0, Duration.ofMillis(80));
@@ -39,7 +39,7 @@ final class RoundTripEstimatorTest {
   }
 
   @Test
-  void latestSlowSampleCountsImmediately() {
+  void latestSlowSampleRaisesEstimateImmediately() {
     for (int i = 0; i < 50; i++) {
       recordSample(i * 250, Duration.ofMillis(1));
     }
@@ -94,7 +94,7 @@ final class RoundTripEstimatorTest {
 
   /** The unresponsive timeout is half a second. */
   @Test
-  void timeoutGrowsWithRoundTripAndDefaultsToOneSecond() {
+  void receiverTimeoutGrowsWithRoundTripAndDefaultsToOneSecond() {
     assertThat(receiverTimeoutOfUsNode()).isEqualTo(Duration.ofMillis(1_000));
 
     recordSample(0, Duration.ofMillis(20));

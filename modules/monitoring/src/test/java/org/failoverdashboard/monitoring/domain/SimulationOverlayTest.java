@@ -66,7 +66,7 @@ class SimulationOverlayTest {
 
   @ParameterizedTest
   @EnumSource
-  void injectedFaultIsOnlyLabeled(SimulatedFault fault) {
+  void injectedFaultAddsLabelWithoutChangingObservedValues(SimulatedFault fault) {
     NodeView nodeView = nodeAt(applyOverlay(fault, new Place("orders", "n2", null, true)), 2);
 
     assertThat(nodeView.simulated()).isEqualTo(fault);
@@ -106,7 +106,7 @@ class SimulationOverlayTest {
   }
 
   @Test
-  void linkFaultIsShownOnReceiver() {
+  void linkFaultIsShownOnReceivingStandby() {
     ClusterView overlaidView =
         applyOverlay(SimulatedFault.OUTAGE, new Place("orders", "n1", "n3", false));
 

@@ -82,7 +82,7 @@ class SimulationValidatorTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"node:orders/n1", "link:orders/n1/n2", "region:eu-west-1"})
-  void targetTextRoundTrips(String text) {
+  void parsedTargetFormatsToOriginalText(String text) {
     assertThat(SimulationTarget.of(text).orElseThrow().word()).isEqualTo(text);
   }
 

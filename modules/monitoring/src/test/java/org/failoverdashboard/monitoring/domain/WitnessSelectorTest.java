@@ -32,7 +32,7 @@ class WitnessSelectorTest {
   }
 
   @Test
-  void noKeepaliveWhilePrimaryResponds() {
+  void requestsNoKeepaliveWhilePrimaryResponds() {
     observationScenario.at(500).responds("eu", primary("0/1000"));
     observationScenario.responds("us", standbyOf("eu", "0/1000", LONG_IDLE_TIME));
 
@@ -40,7 +40,7 @@ class WitnessSelectorTest {
   }
 
   @Test
-  void noKeepaliveWhenPrimaryReturnsError() {
+  void requestsNoKeepaliveWhenPrimaryReturnsError() {
     observationScenario.at(500).fails("eu", FailureKind.TOO_MANY_CONNECTIONS);
     observationScenario.responds("us", standbyOf("eu", "0/1000", LONG_IDLE_TIME));
 
@@ -48,7 +48,7 @@ class WitnessSelectorTest {
   }
 
   @Test
-  void noKeepaliveFromDisconnectedStandby() {
+  void requestsNoKeepaliveFromDisconnectedStandby() {
     timeOutPrimary();
     observationScenario.at(5_000).responds("us", disconnectedStandby("0/1000"));
     observationScenario.responds("ap", standbyOf("eu", "0/1000", LONG_IDLE_TIME));
@@ -66,7 +66,7 @@ class WitnessSelectorTest {
   }
 
   @Test
-  void noKeepaliveInPausedCluster() {
+  void requestsNoKeepaliveInPausedCluster() {
     timeOutPrimary();
     observationScenario
         .at(5_000)
@@ -77,7 +77,7 @@ class WitnessSelectorTest {
   }
 
   @Test
-  void noKeepaliveFromNodeInMaintenance() {
+  void requestsNoKeepaliveFromNodeInMaintenance() {
     timeOutPrimary();
     observationScenario
         .at(5_000)

@@ -72,7 +72,7 @@ class WriteProbeTest implements WriteProbe.Connection {
 
   /** The test write succeeded, so no stall is reported. */
   @Test
-  void dropsConnectionWhenSpaceCheckHangs() {
+  void dropsConnectionWhenDiskSpaceCheckHangs() {
     spaceCheckResults.add(Optional.empty());
     runProbe(ACCEPTED);
     assertThat(reportedResults).containsExactly(ACCEPTED);

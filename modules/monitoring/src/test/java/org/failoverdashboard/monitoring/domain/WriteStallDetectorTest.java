@@ -33,7 +33,7 @@ class WriteStallDetectorTest {
       ObservationScenario.healthy("eu", "us", "ap");
 
   @Test
-  void commitsStallWhenStandbysAreMissingForLimit() {
+  void commitsCountAsStalledWhenStandbysStayMissingPastTimeout() {
     observationScenario.at(100).responds("eu", primaryWithoutStandbys());
     observationScenario.at(3_099).responds("eu", primaryWithoutStandbys());
     assertThat(diagnosisKind()).isNotEqualTo(Kind.COMMITS_STALLED);
@@ -221,7 +221,7 @@ class WriteStallDetectorTest {
 
   /** Otherwise one slow write would be reported for five minutes. */
   @Test
-  void slowCommitExpiresBeforeNextInfrequentCheck() {
+  void slowCommitMeasurementExpiresBeforeNextInfrequentCheck() {
     observationScenario.withPolicy(
         Policy.FASTEST.with(PolicyField.WRITE_PROBE_INTERVAL_MS, 300_000));
     allRespondAt(10_000).withWriteCheck("eu", new WriteCheck.Accepted(Duration.ofMillis(600)));
@@ -237,7 +237,7 @@ class WriteStallDetectorTest {
   }
 
   @Test
-  void stalledPrimaryKeepsStateAndShowsCause() {
+  void stalledPrimaryKeepsItsNodeStateAndShowsStallCause() {
     allRespondAt(10_000).withWriteCheck("eu", STUCK_ON_DISK);
 
     var view =

@@ -44,7 +44,7 @@ class ConnectionFailureClassifierTest {
     "08004, server rejected the connection, NOT_POSTGRESQL",
     "08006, an I/O error occurred, RESET"
   })
-  void classifiesBySqlState(String state, String message, FailureKind kind) {
+  void classifiesConnectionFailureBySqlState(String state, String message, FailureKind kind) {
     assertThat(classify(new SQLException(message, state))).isEqualTo(kind);
   }
 
@@ -100,7 +100,7 @@ class ConnectionFailureClassifierTest {
 
   /** No login was attempted, so the SQLSTATE says nothing about the server. */
   @Test
-  void missingPasswordIsInconclusive() {
+  void missingPasswordIsClassifiedAsInconclusiveFailure() {
     MissingSecretException missing = new MissingSecretException("the file x cannot be read");
     SQLException failure = new SQLException(missing.getMessage(), "28000", missing);
 
@@ -113,7 +113,7 @@ class ConnectionFailureClassifierTest {
   /** All of them have the SQLSTATE of a broken connection. */
   @ParameterizedTest
   @MethodSource("tlsErrors")
-  void tlsErrorIsUntrustedNotDead(Exception cause) {
+  void tlsErrorIsClassifiedAsUntrustedRatherThanDead(Exception cause) {
     SQLException failure = new SQLException("SSL error: no", "08006", cause);
 
     assertThat(classify(failure)).isEqualTo(FailureKind.UNTRUSTED);
@@ -128,7 +128,7 @@ class ConnectionFailureClassifierTest {
   }
 
   @Test
-  void connectionClosedDuringHandshakeIsReset() {
+  void connectionClosedDuringHandshakeIsClassifiedAsReset() {
     SSLException handshakeFailure =
         new SSLHandshakeException("Remote host terminated the handshake");
     handshakeFailure.initCause(new EOFException());

@@ -65,7 +65,7 @@ class LagCausesIT {
   }
 
   @Test
-  void eachStandbyGetsTheCauseOfItsOwnFault() throws SQLException {
+  void eachStandbyReportsItsOwnLagCause() throws SQLException {
     try (var _ =
         start("primary", "paused", "delayed", "lock", "snapshot", "network", "disk", "replay")) {
       SqlClient primary = SqlClient.on(monitored.primary());
@@ -127,7 +127,7 @@ class LagCausesIT {
   }
 
   @Test
-  void pgbenchCausesNoLagButABurstDoes() {
+  void walBurstCausesLagButPgbenchLoadDoesNot() {
     try (var _ = start("primary", "standby")) {
       LabNode primary = monitored.primary();
       primary.replicationProxy().fault(LinkFault.throttled(24L << 20));

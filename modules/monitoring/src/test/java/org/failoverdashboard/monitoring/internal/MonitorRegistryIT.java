@@ -169,7 +169,7 @@ class MonitorRegistryIT {
   }
 
   @RepeatedTest(5)
-  void killedPrimaryIsDeadImmediately() {
+  void killedPrimaryIsDiagnosedDeadImmediately() {
     monitored.pause(Duration.ofMillis(300));
     long killedAt = monitored.resetAndMarkTime();
     monitored.primary().server().killHost();
@@ -193,7 +193,7 @@ class MonitorRegistryIT {
   }
 
   @Test
-  void primaryLostOnlyByMonitoringIsUnreachable() {
+  void primaryCutOffOnlyFromMonitoringIsDiagnosedUnreachable() {
     long cutAt = monitored.resetAndMarkTime();
     monitored.primary().clientProxy().fault(LinkFault.CUT);
 
@@ -207,7 +207,7 @@ class MonitorRegistryIT {
   }
 
   @Test
-  void primaryWithoutFreeSlotsIsRejectingNotDead() throws SQLException {
+  void primaryWithoutFreeConnectionsIsDiagnosedRejectingNotDead() throws SQLException {
     monitored.monitorRegistry.stopAll();
     List<Connection> connections = new ArrayList<>();
     try {
@@ -227,7 +227,7 @@ class MonitorRegistryIT {
   }
 
   @Test
-  void wrongPasswordIsRejectingNotDead() {
+  void primaryRefusingPasswordIsDiagnosedRejectingNotDead() {
     Credentials right = monitored.lab.observer();
     long startedAt = monitored.resetAndMarkTime();
     monitored.inventory.setCredentials(new Credentials(right.user(), "wrong", right.database()));
@@ -243,7 +243,7 @@ class MonitorRegistryIT {
   }
 
   @Test
-  void primaryRunningOutOfSlotsIsNeverDead() throws SQLException {
+  void primaryRunningOutOfConnectionsIsNeverDiagnosedDead() throws SQLException {
     List<Connection> connections = new ArrayList<>();
     try {
       exhaustConnections(monitored.primary(), connections);
@@ -272,7 +272,7 @@ class MonitorRegistryIT {
   }
 
   @Test
-  void changedPasswordIsRejectingAfterReconnect() throws SQLException {
+  void primaryWithChangedPasswordIsDiagnosedRejectingAfterReconnect() throws SQLException {
     Credentials credentials = monitored.lab.observer();
     try (Connection admin = monitored.primary().server().connect("postgres")) {
       setPassword(admin, credentials.user(), "changed");

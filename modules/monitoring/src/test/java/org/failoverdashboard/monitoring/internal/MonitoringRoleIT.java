@@ -91,7 +91,7 @@ final class MonitoringRoleIT {
   }
 
   @Test
-  void unprivilegedRoleSeesRecoveryAndTimeline() throws SQLException {
+  void unprivilegedRoleSeesRecoveryStateAndTimeline() throws SQLException {
     try (Connection unprivileged = connect(standby, "stranger", "s")) {
       ServerState state = new NodeProbe(time).read(unprivileged);
 
@@ -142,7 +142,7 @@ final class MonitoringRoleIT {
 
   /** A canceled wait for standbys is recognizable only by its warning. */
   @Test
-  void sessionOverridesRoleSettings() throws Exception {
+  void monitoringSessionOverridesRoleSettings() throws Exception {
     SqlClient.on(primary).execute("alter role actor set client_min_messages = error");
     SqlClient.on(primary).execute("alter role actor set statement_timeout = 100");
     SqlClient.on(primary).execute("alter role actor set synchronous_commit = off");
@@ -166,7 +166,7 @@ final class MonitoringRoleIT {
 
   /** A guessed value could wrongly rule out data loss. */
   @Test
-  void reportsServersSynchronousCommitOrUnread() throws Exception {
+  void reportsServerLevelSynchronousCommitOrMarksItUnreadable() throws Exception {
     SqlClient.on(primary).execute("alter system set synchronous_commit = off");
     SqlClient.on(primary).execute("select pg_reload_conf()");
     SqlClient.on(primary).execute("alter role stranger set default_transaction_read_only = on");
@@ -188,7 +188,7 @@ final class MonitoringRoleIT {
 
   /** Serializable isolation makes every query on a standby fail (PostgreSQL manual, 26.4.5). */
   @Test
-  void sessionOverridesServerDefaults() throws Exception {
+  void monitoringSessionOverridesServerDefaults() throws Exception {
     String[] defaults = {
       "default_transaction_isolation = serializable",
       "client_min_messages = error",

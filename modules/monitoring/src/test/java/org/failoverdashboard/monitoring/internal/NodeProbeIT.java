@@ -97,7 +97,7 @@ final class NodeProbeIT {
   /** Monitoring roles are often made read-only as a precaution. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void ignoresSettingsOfMonitoringRole(boolean files) throws Exception {
+  void readOnlyCheckIgnoresSettingsOfMonitoringRole(boolean files) throws Exception {
     try (Connection superuser = connect(lab, 0);
         Statement statement = superuser.createStatement()) {
       statement.execute("create role cautious login password 'c'");
@@ -164,7 +164,7 @@ final class NodeProbeIT {
 
   /** A remote_write commit also blocks forever on a fenced server. */
   @Test
-  void remoteWriteIsNoExemptionOnFencedPrimary() throws Exception {
+  void remoteWriteIsNotASynchronousCommitExemptionOnFencedPrimary() throws Exception {
     try (Connection connection = connect(otherCluster, 0);
         Statement statement = connection.createStatement()) {
       statement.execute("set synchronous_commit = local");
@@ -191,7 +191,7 @@ final class NodeProbeIT {
 
   /** As {@code DROP SUBSCRIPTION} does while it waits for a publisher that is gone. */
   @Test
-  void skipsExemptionsWhileSubscriptionsAreLocked() throws SQLException {
+  void skipsSynchronousCommitExemptionsWhileSubscriptionsAreLocked() throws SQLException {
     try (Connection connection = connect(lab, 0);
         Connection lockHolder = connect(lab, 0);
         Statement statement = lockHolder.createStatement()) {
@@ -433,7 +433,7 @@ final class NodeProbeIT {
 
   /** A function earlier in the search path returns the row that PostgreSQL 19 shows. */
   @Test
-  void connectionAttemptIsNotAMessageFromThePrimary() throws SQLException {
+  void receiverConnectionAttemptDoesNotCountAsContactWithPrimary() throws SQLException {
     SqlClient.on(lab.nodes().getFirst())
         .execute(
             "set synchronous_commit = remote_apply",
@@ -453,7 +453,7 @@ final class NodeProbeIT {
 
   /** Managed services grant no more than this. */
   @Test
-  void probesWithOnlyPgMonitor() throws SQLException {
+  void probeNeedsOnlyThePgMonitorRole() throws SQLException {
     SqlClient.on(lab.nodes().getFirst())
         .execute("set synchronous_commit = remote_apply", "create role managed in role pg_monitor");
     for (int node = 0; node < 2; node++) {

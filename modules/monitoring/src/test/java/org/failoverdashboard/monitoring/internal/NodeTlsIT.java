@@ -75,7 +75,7 @@ class NodeTlsIT {
 
   /** The driver closes the connection before it reports a timeout. */
   @Test
-  void closingDoesNotWaitForAFrozenServer() throws SQLException {
+  void closingConnectionDoesNotWaitForAFrozenServer() throws SQLException {
     Connection connection =
         new NodeConnector(monitored.inventory)
             .openWithLongTimeout(monitored.inventory.cluster().nodes().getFirst());
@@ -89,19 +89,19 @@ class NodeTlsIT {
   }
 
   @Test
-  void wrongHostCertificateIsUntrustedNotDead() throws Exception {
+  void primaryWithWrongHostCertificateIsUntrustedNotDead() throws Exception {
     installCertificate(monitored.primary(), authority.sign("other-host", "dns:db.example.com"));
     assertOnlySuspected("PgjdbcHostnameVerifier");
   }
 
   @Test
-  void unknownAuthorityIsUntrustedNotDead() throws Exception {
+  void primaryWithUnknownCertificateAuthorityIsUntrustedNotDead() throws Exception {
     installCertificate(monitored.primary(), otherAuthority.sign("foreign", "ip:127.0.0.1"));
     assertOnlySuspected("PKIX path");
   }
 
   @Test
-  void missingCaFileIsUntrustedNotDead() throws Exception {
+  void missingCaFileMakesPrimaryUntrustedNotDead() throws Exception {
     Files.delete(caFile);
     assertOnlySuspected("trusted.pem");
   }

@@ -25,7 +25,7 @@ class SaltedPasswordCacheTest {
   }
 
   @Test
-  void cachedKeyEqualsPlatformKey() throws GeneralSecurityException {
+  void cachedKeyEqualsKeyDerivedByJdk() throws GeneralSecurityException {
     String first = salted.runLogin(() -> deriveKey("secret", 1));
     String cachedKey = salted.runLogin(() -> deriveKey("secret", 1));
     ScramProvider.uninstall();
@@ -44,7 +44,7 @@ class SaltedPasswordCacheTest {
   }
 
   @Test
-  void cachesNothingOutsideServerLogin() throws GeneralSecurityException {
+  void cachesNoKeyOutsideDatabaseServerLogin() throws GeneralSecurityException {
     deriveKey("typed by a person", 1);
 
     assertThat(salted.size()).isZero();

@@ -130,7 +130,7 @@ class StalledWritesIT {
 
   /** The least of several, since the server writes WAL of its own now and then. */
   @Test
-  void testWritesUseLittleWalAndSkipStandbys() {
+  void writeProbesUseLittleWalAndSkipStandbys() {
     monitored.await(_ -> countProbeSessions() == 1);
     long minWalBytes = LongStream.range(0, 8).map(_ -> measureWalPerSecond()).min().orElseThrow();
 

@@ -84,7 +84,7 @@ class UnresponsivePrimaryIT {
   }
 
   @Test
-  void idlePrimaryLostOnlyByMonitoringIsNeverDead() {
+  void idlePrimaryCutOffOnlyFromMonitoringIsNeverDiagnosedDead() {
     monitored.pause(Duration.ofSeconds(3));
     long lostAt = monitored.resetAndMarkTime();
     monitored.primary().clientProxy().fault(LinkFault.SILENT);
@@ -102,7 +102,7 @@ class UnresponsivePrimaryIT {
   }
 
   @Test
-  void distantPrimaryLostOnlyByMonitoringIsNeverDead() {
+  void distantPrimaryCutOffOnlyFromMonitoringIsNeverDiagnosedDead() {
     monitored.primary().replicationProxy().latency(Duration.ofMillis(150));
     // Write for more than two probes: write_lag is reported only while WAL flows.
     write(25);

@@ -86,7 +86,7 @@ public record DeclaredNode(
     fields.put("port", port);
     fields.put("replication_host", replicationAddress().host());
     fields.put("replication_port", replicationAddress().port());
-    fields.put("promotion", format(promotion));
+    fields.put("promotion", formatPromotion(promotion));
     fields.put("priority", priority);
     fields.put("maintenance", maintenance);
     fields.put("database", database);
@@ -109,7 +109,7 @@ public record DeclaredNode(
         port,
         replicationHost,
         replicationPort,
-        format(promotion),
+        formatPromotion(promotion),
         priority,
         maintenance,
         database,
@@ -120,7 +120,7 @@ public record DeclaredNode(
   }
 
   /** As it is written in documents. */
-  private static String format(Promotion promotion) {
+  private static String formatPromotion(Promotion promotion) {
     return promotion.name().toLowerCase(Locale.ROOT);
   }
 }

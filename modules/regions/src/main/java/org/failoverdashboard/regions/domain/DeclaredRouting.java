@@ -49,8 +49,8 @@ public record DeclaredRouting(ClientRouting routing, Map<String, PasswordSource>
       Forms forms = JSON.readValue(json, Forms.class);
       return RoutingValidator.read(
           forms.poolers(), forms.dns(), NONE, new FieldValidator(new ViolationCollector(""), ""));
-    } catch (JsonProcessingException malformed) {
-      throw new IllegalStateException("The column cluster.client_routing is invalid", malformed);
+    } catch (JsonProcessingException parseFailure) {
+      throw new IllegalStateException("The column cluster.client_routing is invalid", parseFailure);
     }
   }
 
@@ -90,18 +90,18 @@ public record DeclaredRouting(ClientRouting routing, Map<String, PasswordSource>
 
   /** Returns the references to secrets, by field. */
   public Map<String, String> references() {
-    Map<String, String> references = new LinkedHashMap<>();
+    Map<String, String> secretReferences = new LinkedHashMap<>();
     for (int i = 0; i < routing.poolers().size(); i++) {
       if (secrets.get(routing.poolers().get(i).secretId())
           instanceof PasswordSource.Reference(String text)) {
-        references.put("poolers[" + i + "].password_reference", text);
+        secretReferences.put("poolers[" + i + "].password_reference", text);
       }
     }
     if (routing.dns() != null
         && secrets.get(routing.dns().secretId()) instanceof PasswordSource.Reference(String text)) {
-      references.put("dns.secret_reference", text);
+      secretReferences.put("dns.secret_reference", text);
     }
-    return references;
+    return secretReferences;
   }
 
   @Nullable List<PoolerForm> poolerForms() {
@@ -143,7 +143,7 @@ public record DeclaredRouting(ClientRouting routing, Map<String, PasswordSource>
   }
 
   private @Nullable String secretReference(String id) {
-    return secrets.get(id) instanceof PasswordSource.Reference(String text) ? text : null;
+    return secrets.get(id) instanceof PasswordSource.Reference(String reference) ? reference : null;
   }
 
   private boolean isSecretStored(String id) {

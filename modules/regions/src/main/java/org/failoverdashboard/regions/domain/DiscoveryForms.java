@@ -52,12 +52,12 @@ public final class DiscoveryForms {
    */
   public static DeclaredNode seed(DiscoveryForm form) {
     ViolationCollector violationCollector = new ViolationCollector("");
-    DeclaredNode seed =
+    DeclaredNode seedNode =
         NodeValidator.read(
             toNodeForm(form, "seed", "seed", null, form.host(), form.port(), null),
             new FieldValidator(violationCollector, ""));
     violationCollector.throwIfAny();
-    return seed;
+    return seedNode;
   }
 
   /**
@@ -65,7 +65,7 @@ public final class DiscoveryForms {
    */
   public static Map<String, HostPort> addresses(DiscoveryForm form) {
     ViolationCollector violationCollector = new ViolationCollector("");
-    Map<String, HostPort> addresses = new HashMap<>();
+    Map<String, HostPort> addressOverrides = new HashMap<>();
     requireNonNullElse(form.addresses(), Map.<String, String>of())
         .forEach((name, text) -> {
           HostPort address = NodeValidator.address(text);
@@ -73,11 +73,11 @@ public final class DiscoveryForms {
             violationCollector.add(
                 "addresses." + name, "must be host:port, such as db2.example.com:5432");
           } else {
-            addresses.put(name, address);
+            addressOverrides.put(name, address);
           }
         });
     violationCollector.throwIfAny();
-    return addresses;
+    return addressOverrides;
   }
 
   /**
@@ -86,19 +86,19 @@ public final class DiscoveryForms {
   public static DiscoveredCluster proposal(
       DiscoveryForm form, TopologyWalker.Result discovery, boolean seesStandbys) {
     List<String> notes = new ArrayList<>(discovery.notes());
-    String id = discovery.systemIdentifier();
-    String generatedName = "cluster-" + id.substring(Math.max(0, id.length() - 6));
+    String systemId = discovery.systemIdentifier();
+    String generatedName = "cluster-" + systemId.substring(Math.max(0, systemId.length() - 6));
     String name = requireNonNullElse(form.name(), generatedName);
-    Map<String, HostPort> addresses = addresses(form);
-    addresses
+    Map<String, HostPort> addressOverrides = addresses(form);
+    addressOverrides
         .values()
         .removeAll(discovery.servers().stream().map(DiscoveredServer::address).toList());
-    describeUnknownKeys(addresses, discovery.keys(), "valid keys:")
+    describeUnknownKeys(addressOverrides, discovery.keys(), "valid keys:")
         .ifPresent(warning -> notes.add("addresses " + warning));
     boolean complete = notes.isEmpty() && seesStandbys;
-    List<String> names = chooseNodeNames(name, discovery.servers(), notes);
-    Map<String, String> regions = requireNonNullElse(form.regions(), Map.of());
-    describeUnknownKeys(regions, names, "the nodes are")
+    List<String> nodeNames = chooseNodeNames(name, discovery.servers(), notes);
+    Map<String, String> regionOverrides = requireNonNullElse(form.regions(), Map.of());
+    describeUnknownKeys(regionOverrides, nodeNames, "the nodes are")
         .ifPresent(warning -> {
           if (complete) {
             throw new InvalidInputException("regions", warning);
@@ -106,8 +106,8 @@ public final class DiscoveryForms {
           notes.add("regions " + warning);
         });
     List<NodeForm> nodes =
-        IntStream.range(0, names.size())
-            .mapToObj(i -> toNodeForm(form, names.get(i), discovery.servers().get(i), notes))
+        IntStream.range(0, nodeNames.size())
+            .mapToObj(i -> toNodeForm(form, nodeNames.get(i), discovery.servers().get(i), notes))
             .toList();
     return new DiscoveredCluster(new ClusterForm(name, null, null, null, nodes), complete, notes);
   }
@@ -117,12 +117,12 @@ public final class DiscoveryForms {
       Map<String, ?> overrides, List<String> knownNames, String description) {
     Set<String> unknownKeys = new TreeSet<>(overrides.keySet());
     knownNames.forEach(unknownKeys::remove);
-    String names = knownNames.isEmpty() ? "none" : String.join(", ", knownNames);
+    String knownNamesText = knownNames.isEmpty() ? "none" : String.join(", ", knownNames);
     return unknownKeys.isEmpty()
         ? Optional.empty()
         : Optional.of(
             "has unknown keys: %s; %s %s"
-                .formatted(String.join(", ", unknownKeys), description, names));
+                .formatted(String.join(", ", unknownKeys), description, knownNamesText));
   }
 
   /**
@@ -133,7 +133,7 @@ public final class DiscoveryForms {
       String cluster, List<DiscoveredServer> servers, List<String> notes) {
     List<String> names = new ArrayList<>();
     for (DiscoveredServer server : servers) {
-      String name =
+      String nodeName =
           Stream.of(server.name(), hostName(server.address()))
               .map(DiscoveryForms::sanitizeNodeName)
               .filter(candidate ->
@@ -145,7 +145,7 @@ public final class DiscoveryForms {
                       < 2)
               .findFirst()
               .orElseGet(() -> nextNumberedName(sanitizeNodeName(cluster), names, servers));
-      names.add(name);
+      names.add(nodeName);
       boolean nameShared =
           servers.stream().filter(it -> !it.primary() && it.name().equals(server.name())).count()
               > 1;
@@ -153,7 +153,7 @@ public final class DiscoveryForms {
         notes.add(
             "%s streams as %s, as another standby does, so the primary cannot distinguish them. Enabling synchronous replication (lose-nothing) fixes this. Otherwise, run this on the standby in psql: %s"
                 .formatted(
-                    server.address(), server.name(), SET_APPLICATION_NAME_SQL.formatted(name)));
+                    server.address(), server.name(), SET_APPLICATION_NAME_SQL.formatted(nodeName)));
       }
     }
     return names;
@@ -195,9 +195,9 @@ public final class DiscoveryForms {
   }
 
   private static String sanitizeNodeName(String rawName) {
-    String name = rawName.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
-    String trimmed = name.replaceAll("^-|-$", "");
-    String nonEmptyName = trimmed.isEmpty() ? "node" : trimmed;
+    String sanitizedName = rawName.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
+    String trimmedName = sanitizedName.replaceAll("^-|-$", "");
+    String nonEmptyName = trimmedName.isEmpty() ? "node" : trimmedName;
     return nonEmptyName.substring(0, Math.min(nonEmptyName.length(), MAX_NAME_LENGTH));
   }
 

@@ -8,18 +8,18 @@ import org.jspecify.annotations.Nullable;
  * returns a placeholder so that validation can continue.
  */
 final class FieldValidator {
-  private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+  private static final Pattern NAME_PATTERN = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
   private static final int MAX_TEXT_LENGTH = 200;
 
   private final ViolationCollector violationCollector;
-  private final String path;
+  private final String fieldPath;
 
   /**
-   * @param path of the object in the document; empty for the document itself
+   * @param fieldPath of the object in the document; empty for the document itself
    */
-  FieldValidator(ViolationCollector violationCollector, String path) {
+  FieldValidator(ViolationCollector violationCollector, String fieldPath) {
     this.violationCollector = violationCollector;
-    this.path = path;
+    this.fieldPath = fieldPath;
   }
 
   FieldValidator nested(String field) {
@@ -31,7 +31,7 @@ final class FieldValidator {
   }
 
   private String pathOf(String field) {
-    return path.isEmpty() ? field : path + "." + field;
+    return fieldPath.isEmpty() ? field : fieldPath + "." + field;
   }
 
   /** Validates an identifier that is safe to use in URLs. */
@@ -40,7 +40,7 @@ final class FieldValidator {
       reject(field, "is missing; specify a name such as eu-west-1");
       return "";
     }
-    if (!NAME.matcher(value).matches()) {
+    if (!NAME_PATTERN.matcher(value).matches()) {
       reject(
           field,
           "must be 1 to 63 lower-case letters, digits or dashes, and begin and end with a letter or"

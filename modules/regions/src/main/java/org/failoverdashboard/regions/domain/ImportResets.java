@@ -35,13 +35,13 @@ public final class ImportResets {
    * change as one field, so a reset within them gets an additional entry, such as {@code dns.ttl}.
    */
   public static List<InventoryChange> mark(InventoryDraft draft, InventoryForm document) {
-    JsonNode tree = JSON.valueToTree(document);
+    JsonNode documentTree = JSON.valueToTree(document);
     return draft.changes().stream()
         .map(change -> {
-          String path = draft.paths().get(change.what().word() + " " + change.name());
-          return path == null || change.action() != Action.CHANGED
+          String documentPath = draft.paths().get(change.what().word() + " " + change.name());
+          return documentPath == null || change.action() != Action.CHANGED
               ? change
-              : markResets(change, resolvePath(tree, path));
+              : markResets(change, resolvePath(documentTree, documentPath));
         })
         .toList();
   }
@@ -49,13 +49,13 @@ public final class ImportResets {
   private static InventoryChange markResets(InventoryChange change, JsonNode submitted) {
     List<FieldChange> fields = new ArrayList<>();
     for (FieldChange field : change.changes()) {
-      JsonNode value = resolvePath(submitted, field.field());
-      boolean reset =
-          (value.isNull() || value.isMissingNode())
+      JsonNode submittedValue = resolvePath(submitted, field.field());
+      boolean resetToDefault =
+          (submittedValue.isNull() || submittedValue.isMissingNode())
               && !SECRET_FIELDS.contains(field.field())
               && change.changes().stream().noneMatch(other -> isDerivedFrom(field, other));
-      fields.add(new FieldChange(field.field(), field.from(), field.to(), reset));
-      fields.addAll(findNestedResets(field.field(), field.from(), field.to(), value));
+      fields.add(new FieldChange(field.field(), field.from(), field.to(), resetToDefault));
+      fields.addAll(findNestedResets(field.field(), field.from(), field.to(), submittedValue));
     }
     return new InventoryChange(change.what(), change.name(), change.action(), fields);
   }
@@ -63,9 +63,9 @@ public final class ImportResets {
   /** Whether a field had no value of its own and only follows the change of another. */
   private static boolean isDerivedFrom(FieldChange field, FieldChange other) {
     if (other.field().equals("policy.profile")) {
-      TimingProfile previous = TimingProfile.of(String.valueOf(other.from()));
-      return previous != null
-          && previous.delays().entrySet().stream()
+      TimingProfile previousProfile = TimingProfile.of(String.valueOf(other.from()));
+      return previousProfile != null
+          && previousProfile.delays().entrySet().stream()
               .anyMatch(delay ->
                   field.field().equals("policy." + delay.getKey().key())
                       && delay.getValue().equals(field.from()));
@@ -77,10 +77,10 @@ public final class ImportResets {
   private static List<FieldChange> findNestedResets(
       String path, @Nullable Object from, @Nullable Object to, JsonNode submitted) {
     List<FieldChange> resets = new ArrayList<>();
-    if (from instanceof Map<?, ?> before && to instanceof Map<?, ?> after) {
-      before.forEach((key, value) -> {
-        if (!Objects.equals(value, after.get(key)) && !specifiesField(submitted, key.toString())) {
-          resets.add(new FieldChange(path + "." + key, value, after.get(key), true));
+    if (from instanceof Map<?, ?> oldMap && to instanceof Map<?, ?> newMap) {
+      oldMap.forEach((key, value) -> {
+        if (!Objects.equals(value, newMap.get(key)) && !specifiesField(submitted, key.toString())) {
+          resets.add(new FieldChange(path + "." + key, value, newMap.get(key), true));
         }
       });
     } else if (from instanceof List<?> before && to instanceof List<?> after) {
@@ -116,9 +116,9 @@ public final class ImportResets {
   }
 
   private static boolean matchOnKeys(Object first, Object other, String... keys) {
-    return first instanceof Map<?, ?> left
-        && other instanceof Map<?, ?> right
-        && Stream.of(keys).allMatch(key -> Objects.equals(left.get(key), right.get(key)));
+    return first instanceof Map<?, ?> firstMap
+        && other instanceof Map<?, ?> otherMap
+        && Stream.of(keys).allMatch(key -> Objects.equals(firstMap.get(key), otherMap.get(key)));
   }
 
   /** Resolves a path such as {@code clusters[0].nodes[1].} or {@code policy.home}. */

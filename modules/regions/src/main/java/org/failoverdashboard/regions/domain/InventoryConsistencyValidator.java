@@ -26,8 +26,8 @@ final class InventoryConsistencyValidator {
     for (DeclaredCluster before : draft.before().clusters()) {
       draft.after().cluster(before.name()).ifPresent(after -> requirePrimaryKept(before, after));
     }
-    Map<HostPort, String> addresses = new HashMap<>();
-    collectUnchangedAddresses(addresses);
+    Map<HostPort, String> nodesByAddress = new HashMap<>();
+    collectUnchangedAddresses(nodesByAddress);
     for (DeclaredCluster cluster : draft.after().clusters()) {
       checkRegionOrder(cluster);
       checkPatroniPassword(cluster);
@@ -36,7 +36,7 @@ final class InventoryConsistencyValidator {
       for (DeclaredNode node : cluster.nodes()) {
         checkRegionExists(cluster, node);
         if (isSubmitted(cluster, node)) {
-          checkAddressUnused(cluster, node, addresses);
+          checkAddressUnused(cluster, node, nodesByAddress);
           checkStoredPassword(cluster, node);
         }
       }
@@ -44,14 +44,14 @@ final class InventoryConsistencyValidator {
   }
 
   private void checkRoutingNotShared(DeclaredCluster cluster) {
-    String path = draft.paths().get(InventoryDraft.key(cluster));
-    if (path == null || cluster.clients().equals(DeclaredRouting.NONE)) {
+    String clusterPath = draft.paths().get(InventoryDraft.key(cluster));
+    if (clusterPath == null || cluster.clients().equals(DeclaredRouting.NONE)) {
       return;
     }
     for (DeclaredCluster other : draft.after().clusters()) {
       if (!other.name().equals(cluster.name())) {
         RoutingValidator.rejectShared(
-            cluster, other, (field, reason) -> violationCollector.add(path + field, reason));
+            cluster, other, (field, reason) -> violationCollector.add(clusterPath + field, reason));
       }
     }
   }
@@ -71,26 +71,26 @@ final class InventoryConsistencyValidator {
   }
 
   /** Ensures that a conflict is reported on the submitted node, regardless of cluster order. */
-  private void collectUnchangedAddresses(Map<HostPort, String> addresses) {
+  private void collectUnchangedAddresses(Map<HostPort, String> nodesByAddress) {
     for (DeclaredCluster cluster : draft.after().clusters()) {
       for (DeclaredNode node : cluster.nodes()) {
         if (!isSubmitted(cluster, node)) {
-          addresses.put(node.address(), cluster.name() + "/" + node.name());
+          nodesByAddress.put(node.address(), cluster.name() + "/" + node.name());
         }
       }
     }
   }
 
   private void checkAddressUnused(
-      DeclaredCluster cluster, DeclaredNode node, Map<HostPort, String> addresses) {
-    String name = cluster.name() + "/" + node.name();
-    String other = addresses.putIfAbsent(node.address(), name);
-    if (other != null) {
+      DeclaredCluster cluster, DeclaredNode node, Map<HostPort, String> nodesByAddress) {
+    String nodeName = cluster.name() + "/" + node.name();
+    String otherNodeName = nodesByAddress.putIfAbsent(node.address(), nodeName);
+    if (otherNodeName != null) {
       violationCollector.add(
           path(cluster, node) + "host",
           node.address()
               + " is already the address of "
-              + other
+              + otherNodeName
               + "; each server can be registered only once");
     }
   }
@@ -99,13 +99,13 @@ final class InventoryConsistencyValidator {
   private void checkPatroniPassword(DeclaredCluster cluster) {
     PatroniApi api = cluster.patroni();
     boolean passwordMissing = api != null && api.user() != null && api.password() == null;
-    boolean before =
+    boolean patroniUnchanged =
         draft
             .before()
             .cluster(cluster.name())
             .filter(it -> Objects.equals(it.patroni(), api))
             .isPresent();
-    if (passwordMissing && !before) {
+    if (passwordMissing && !patroniUnchanged) {
       violationCollector.add(
           draft.paths().getOrDefault(InventoryDraft.key(cluster), "") + "patroni",
           "must include the user's password: https://user:password@{host}:8008");
@@ -138,18 +138,18 @@ final class InventoryConsistencyValidator {
     if (!(node.secret() instanceof PasswordSource.Stored)) {
       return;
     }
-    Optional<DeclaredNode> before = draft.before().node(cluster.name(), node.name());
-    if (before.isEmpty()) {
+    Optional<DeclaredNode> oldNode = draft.before().node(cluster.name(), node.name());
+    if (oldNode.isEmpty()) {
       violationCollector.add(
           path(cluster, node) + "password",
           "is missing; specify password, or password_reference as env:NAME or file:/PATH");
-    } else if (!before.get().address().equals(node.address())) {
+    } else if (!oldNode.get().address().equals(node.address())) {
       // Otherwise a user who can edit the node could send its password to their own server.
       violationCollector.add(
           path(cluster, node) + "password",
           "must be entered again when the address changes; the stored password is only"
               + " sent to "
-              + before.get().address());
+              + oldNode.get().address());
     }
   }
 
@@ -173,12 +173,12 @@ final class InventoryConsistencyValidator {
   }
 
   private void checkRegionOrder(DeclaredCluster cluster) {
-    String path = draft.paths().get(InventoryDraft.key(cluster));
+    String clusterPath = draft.paths().get(InventoryDraft.key(cluster));
     List<String> regionOrder = cluster.policy().regionOrder();
     for (int i = 0; i < regionOrder.size(); i++) {
       if (draft.after().region(regionOrder.get(i)).isEmpty()) {
         violationCollector.add(
-            path == null ? "regions" : path + "policy.region_order[" + i + "]",
+            clusterPath == null ? "regions" : clusterPath + "policy.region_order[" + i + "]",
             unknownRegionMessage(regionOrder.get(i)));
       }
     }

@@ -24,14 +24,14 @@ final class InventoryDiff {
 
   static List<InventoryChange> between(DeclaredInventory before, DeclaredInventory after) {
     List<InventoryChange> changes = new ArrayList<>();
-    changes.addAll(compare(What.REGION, regionFields(before), regionFields(after)));
-    var clusters = compare(What.CLUSTER, clusterFields(before), clusterFields(after));
-    var nodeChanges = compare(What.NODE, nodeFields(before), nodeFields(after));
+    changes.addAll(compareByName(What.REGION, regionFields(before), regionFields(after)));
+    var clusterChanges = compareByName(What.CLUSTER, clusterFields(before), clusterFields(after));
+    var nodeChanges = compareByName(What.NODE, nodeFields(before), nodeFields(after));
     var changesByCluster =
         nodeChanges.stream()
             .collect(
                 Collectors.groupingBy(node -> node.name().substring(0, node.name().indexOf('/'))));
-    for (InventoryChange cluster : clusters) {
+    for (InventoryChange cluster : clusterChanges) {
       changes.add(cluster);
       changes.addAll(changesByCluster.getOrDefault(cluster.name(), List.of()));
     }
@@ -62,16 +62,16 @@ final class InventoryDiff {
         .collect(Collectors.toMap(name, fields, (first, other) -> first, LinkedHashMap::new));
   }
 
-  private static List<InventoryChange> compare(
+  private static List<InventoryChange> compareByName(
       What what, Map<String, Map<String, Object>> before, Map<String, Map<String, Object>> after) {
-    Set<String> names = new LinkedHashSet<>(before.keySet());
-    names.addAll(after.keySet());
-    return names.stream()
-        .map(name -> compare(what, name, before.get(name), after.get(name)))
+    Set<String> allNames = new LinkedHashSet<>(before.keySet());
+    allNames.addAll(after.keySet());
+    return allNames.stream()
+        .map(name -> compareByName(what, name, before.get(name), after.get(name)))
         .toList();
   }
 
-  private static InventoryChange compare(
+  private static InventoryChange compareByName(
       What what,
       String name,
       @Nullable Map<String, Object> before,

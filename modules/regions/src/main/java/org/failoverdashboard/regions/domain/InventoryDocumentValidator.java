@@ -62,16 +62,16 @@ final class InventoryDocumentValidator {
   }
 
   private static DeclaredRegion readRegion(RegionForm form, FieldValidator fieldValidator) {
-    String code = fieldValidator.validateName("code", form.code());
+    String regionCode = fieldValidator.validateName("code", form.code());
     boolean noCoordinates = form.latitude() == null && form.longitude() == null;
-    RegionForm location = noCoordinates ? CloudRegions.of(code).orElse(form) : form;
+    RegionForm locatedRegion = noCoordinates ? CloudRegions.of(regionCode).orElse(form) : form;
     return new DeclaredRegion(
-        code,
+        regionCode,
         fieldValidator.validateText(
-            "name", form.name() == null ? location.name() : form.name(), code),
-        fieldValidator.validateDegrees("latitude", location.latitude(), MAX_LATITUDE),
-        fieldValidator.validateDegrees("longitude", location.longitude(), MAX_LONGITUDE),
-        fieldValidator.validateText("failure_domain", form.failureDomain(), code),
+            "name", form.name() == null ? locatedRegion.name() : form.name(), regionCode),
+        fieldValidator.validateDegrees("latitude", locatedRegion.latitude(), MAX_LATITUDE),
+        fieldValidator.validateDegrees("longitude", locatedRegion.longitude(), MAX_LONGITUDE),
+        fieldValidator.validateText("failure_domain", form.failureDomain(), regionCode),
         readTags(form.tags(), fieldValidator));
   }
 
@@ -80,9 +80,9 @@ final class InventoryDocumentValidator {
       DeclaredInventory stored,
       boolean keepSuspensions,
       FieldValidator fieldValidator) {
-    String name = fieldValidator.validateName("name", form.name());
+    String clusterName = fieldValidator.validateName("name", form.name());
     Optional<DeclaredCluster> storedCluster =
-        keepSuspensions ? stored.cluster(name) : Optional.empty();
+        keepSuspensions ? stored.cluster(clusterName) : Optional.empty();
     List<DeclaredNode> nodes =
         readAll(
             fieldValidator,
@@ -93,9 +93,9 @@ final class InventoryDocumentValidator {
         fieldValidator, "nodes", "name", nodes.stream().map(DeclaredNode::name).toList());
     checkSinglePrimary(fieldValidator, nodes);
     // Omitting these fields must not change them on an existing cluster.
-    Policy defaults =
+    Policy defaultPolicy =
         stored
-            .cluster(name)
+            .cluster(clusterName)
             .map(it ->
                 it.policy()
                     .profile()
@@ -106,8 +106,8 @@ final class InventoryDocumentValidator {
                     .with(PolicyField.WAL_RETENTION_BYTES, it.policy().walRetentionBytes()))
             .orElse(Policy.DEFAULT);
     return new DeclaredCluster(
-        name,
-        PolicyValidator.read(form.policy(), defaults, fieldValidator.nested("policy")),
+        clusterName,
+        PolicyValidator.read(form.policy(), defaultPolicy, fieldValidator.nested("policy")),
         requireNonNullElse(
             form.paused(), storedCluster.filter(DeclaredCluster::paused).isPresent()),
         readTags(form.tags(), fieldValidator),
@@ -116,9 +116,9 @@ final class InventoryDocumentValidator {
         RoutingValidator.read(
             form.poolers(),
             form.dns(),
-            stored.cluster(name).map(DeclaredCluster::clients).orElse(DeclaredRouting.NONE),
+            stored.cluster(clusterName).map(DeclaredCluster::clients).orElse(DeclaredRouting.NONE),
             fieldValidator),
-        readCloudNativePg(form, stored.cluster(name), fieldValidator));
+        readCloudNativePg(form, stored.cluster(clusterName), fieldValidator));
   }
 
   private static DeclaredNode readNode(
@@ -142,11 +142,11 @@ final class InventoryDocumentValidator {
     }
     SortedSet<String> tags = new TreeSet<>();
     for (int i = 0; i < submittedTags.size(); i++) {
-      String field = "tags[" + i + "]";
+      String fieldPath = "tags[" + i + "]";
       String tag =
-          fieldValidator.validatePattern(field, submittedTags.get(i), TAG_PATTERN, TAG_RULE);
+          fieldValidator.validatePattern(fieldPath, submittedTags.get(i), TAG_PATTERN, TAG_RULE);
       if (!tags.add(tag) && !tag.isEmpty()) {
-        fieldValidator.reject(field, tag + " is listed twice; remove one entry");
+        fieldValidator.reject(fieldPath, tag + " is listed twice; remove one entry");
       }
     }
     return List.copyOf(tags);
@@ -167,30 +167,30 @@ final class InventoryDocumentValidator {
   private static @Nullable CloudNativePgRef readCloudNativePg(
       ClusterForm form, Optional<DeclaredCluster> stored, FieldValidator fieldValidator) {
     String text = form.cloudnativepg();
-    Optional<CloudNativePgRef> resource =
+    Optional<CloudNativePgRef> resourceRef =
         text == null ? stored.map(DeclaredCluster::cloudNativePg) : CloudNativePgRef.parse(text);
-    if (resource.isEmpty() && text != null && !text.isBlank()) {
+    if (resourceRef.isEmpty() && text != null && !text.isBlank()) {
       fieldValidator.reject("cloudnativepg", CloudNativePgRef.FORMAT_MESSAGE);
     }
-    if (resource.isPresent() && form.patroni() != null && !form.patroni().isBlank()) {
+    if (resourceRef.isPresent() && form.patroni() != null && !form.patroni().isBlank()) {
       fieldValidator.reject(
           "cloudnativepg", "cannot be combined with patroni; set one of them to an empty string");
     }
-    return resource.orElse(null);
+    return resourceRef.orElse(null);
   }
 
   private static void checkSinglePrimary(FieldValidator fieldValidator, List<DeclaredNode> nodes) {
-    String first = null;
+    String firstPrimaryName = null;
     for (int i = 0; i < nodes.size(); i++) {
       DeclaredNode node = nodes.get(i);
-      if (node.primary() && first != null) {
+      if (node.primary() && firstPrimaryName != null) {
         fieldValidator.reject(
             "nodes[" + i + "].role",
             "a cluster can have only one primary, and "
-                + first
+                + firstPrimaryName
                 + " already has that role; make this node a standby");
       } else if (node.primary()) {
-        first = node.name();
+        firstPrimaryName = node.name();
       }
     }
   }
@@ -218,11 +218,11 @@ final class InventoryDocumentValidator {
     }
     for (int i = 0; i < forms.size(); i++) {
       F form = forms.get(i);
-      String field = list + "[" + i + "]";
+      String fieldPath = list + "[" + i + "]";
       if (form == null) {
-        fieldValidator.reject(field, "is empty; complete or remove the entry");
+        fieldValidator.reject(fieldPath, "is empty; complete or remove the entry");
       } else {
-        results.add(reader.apply(form, fieldValidator.nested(field)));
+        results.add(reader.apply(form, fieldValidator.nested(fieldPath)));
       }
     }
     return results;

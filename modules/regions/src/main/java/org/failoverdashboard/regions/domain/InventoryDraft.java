@@ -52,14 +52,14 @@ public record InventoryDraft(
   public Map<String, DeclaredRouting> changedRouting() {
     Map<String, DeclaredRouting> changedRoutings = new LinkedHashMap<>();
     for (DeclaredCluster cluster : after.clusters()) {
-      String path = paths.get(key(cluster));
-      if (path != null
-          && path.startsWith(root)
+      String clusterPath = paths.get(key(cluster));
+      if (clusterPath != null
+          && clusterPath.startsWith(root)
           && before
               .cluster(cluster.name())
               .filter(it -> it.clients().equals(cluster.clients()))
               .isEmpty()) {
-        changedRoutings.put(path.substring(root.length()), cluster.clients());
+        changedRoutings.put(clusterPath.substring(root.length()), cluster.clients());
       }
     }
     return changedRoutings;

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * all edits pass the same validation.
  */
 public final class InventoryEditPlanner {
-  private static final String REGION_PATH = "regions[0].";
+  private static final String REGION_FIELD_PREFIX = "regions[0].";
   private static final String CLUSTER = "clusters[0].";
   private static final String NODE_PATH = CLUSTER + "nodes[0].";
   private static final String POLICY_PATH = CLUSTER + "policy.";
@@ -69,37 +69,37 @@ public final class InventoryEditPlanner {
    *     modified concurrently
    */
   public static InventoryDraft draft(InventoryEdit edit, VersionedInventory stored) {
-    return new InventoryEditPlanner(stored, edit instanceof Import).draft(edit);
+    return new InventoryEditPlanner(stored, edit instanceof Import).createDraft(edit);
   }
 
-  private InventoryDraft draft(InventoryEdit edit) {
+  private InventoryDraft createDraft(InventoryEdit edit) {
     return switch (edit) {
       case CreateRegion(RegionForm form) -> createRegion(form);
-      case ReplaceRegion(String code, long version, RegionForm form) -> {
-        stored.region(code, version);
-        yield draftMerge(wrapRegion(withName(form, code)), REGION_PATH, KEEP_ALL);
+      case ReplaceRegion(String regionCode, long expectedVersion, RegionForm form) -> {
+        stored.region(regionCode, expectedVersion);
+        yield draftMerge(wrapRegion(withName(form, regionCode)), REGION_FIELD_PREFIX, KEEP_ALL);
       }
-      case DeleteRegion(String code, long version) ->
-          draftRemoval(stored.withoutRegion(code, version));
+      case DeleteRegion(String regionCode, long expectedVersion) ->
+          draftRemoval(stored.withoutRegion(regionCode, expectedVersion));
       case CreateCluster(ClusterForm form) -> createCluster(form);
-      case ReplaceCluster(String name, long version, ClusterForm form) -> {
-        stored.cluster(name, version);
-        var scope = form.nodes() == null ? KEEP_ALL : Scope.dropNodesOf(name);
-        requireSameName("name", form.name(), name);
-        yield draftMerge(wrapCluster(form.withName(name)), CLUSTER, scope);
+      case ReplaceCluster(String clusterName, long expectedVersion, ClusterForm form) -> {
+        stored.cluster(clusterName, expectedVersion);
+        var scope = form.nodes() == null ? KEEP_ALL : Scope.dropNodesOf(clusterName);
+        requireSameName("name", form.name(), clusterName);
+        yield draftMerge(wrapCluster(form.withName(clusterName)), CLUSTER, scope);
       }
-      case DeleteCluster(String name, long version) ->
-          draftRemoval(stored.withoutCluster(name, version));
+      case DeleteCluster(String clusterName, long expectedVersion) ->
+          draftRemoval(stored.withoutCluster(clusterName, expectedVersion));
       case CreateNode(String cluster, NodeForm form) -> createNode(cluster, form);
-      case ReplaceNode(String cluster, String node, long version, NodeForm form) -> {
-        VersionedInventory.node(stored.cluster(cluster, version), node);
+      case ReplaceNode(String cluster, String node, long expectedVersion, NodeForm form) -> {
+        VersionedInventory.node(stored.cluster(cluster, expectedVersion), node);
         requireSameName("name", form.name(), node);
         yield draftMerge(wrapNode(cluster, form.withName(node)), NODE_PATH, KEEP_ALL);
       }
-      case DeleteNode(String cluster, String node, long version) ->
-          draftRemoval(stored.withoutNode(cluster, node, version));
-      case ReplacePolicy(String cluster, long version, PolicyForm form) -> {
-        DeclaredCluster current = stored.cluster(cluster, version);
+      case DeleteNode(String cluster, String node, long expectedVersion) ->
+          draftRemoval(stored.withoutNode(cluster, node, expectedVersion));
+      case ReplacePolicy(String cluster, long expectedVersion, PolicyForm form) -> {
+        DeclaredCluster current = stored.cluster(cluster, expectedVersion);
         yield draftMerge(
             wrapCluster(current.formWith(form, current.paused(), null)), POLICY_PATH, KEEP_ALL);
       }
@@ -111,20 +111,20 @@ public final class InventoryEditPlanner {
       }
       case Maintenance(String cluster, String node, boolean enabled, String reason, _) -> {
         ReasonValidator.required(reason);
-        DeclaredNode current = VersionedInventory.node(stored.cluster(cluster), node);
+        DeclaredNode currentNode = VersionedInventory.node(stored.cluster(cluster), node);
         yield draftMerge(
-            wrapNode(cluster, current.withMaintenance(enabled).toForm()), NODE_PATH, KEEP_ALL);
+            wrapNode(cluster, currentNode.withMaintenance(enabled).toForm()), NODE_PATH, KEEP_ALL);
       }
       case Import(InventoryForm form, boolean prune, _) -> draftMerge(form, "", scope(form, prune));
     };
   }
 
   private InventoryDraft createRegion(RegionForm form) {
-    ViolationCollector violationCollector = new ViolationCollector(REGION_PATH);
+    ViolationCollector violationCollector = new ViolationCollector(REGION_FIELD_PREFIX);
     if (form.code() != null && stored.inventory().region(form.code()).isPresent()) {
       violationCollector.recordConflict("code", alreadyExistsMessage("a region " + form.code()));
     }
-    return draftMerge(wrapRegion(form), violationCollector, REGION_PATH, KEEP_ALL);
+    return draftMerge(wrapRegion(form), violationCollector, REGION_FIELD_PREFIX, KEEP_ALL);
   }
 
   private InventoryDraft createCluster(ClusterForm form) {
@@ -151,7 +151,7 @@ public final class InventoryEditPlanner {
   }
 
   private InventoryDraft draftRemoval(DeclaredInventory after) {
-    return validate(
+    return validateDraft(
         new InventoryDraft(stored.inventory(), after, Map.of(), ""), new ViolationCollector(""));
   }
 
@@ -171,7 +171,7 @@ public final class InventoryEditPlanner {
     DeclaredInventory after = stored.inventory().mergeWith(declared, scope);
     InventoryDraft draft =
         new InventoryDraft(stored.inventory(), after, InventoryDraft.pathsOf(declared), root);
-    return validate(draft, violationCollector);
+    return validateDraft(draft, violationCollector);
   }
 
   /** Keeps an omitted Patroni address, because clients cannot read it back in full. */
@@ -197,7 +197,7 @@ public final class InventoryEditPlanner {
   private InventoryForm withCloudRegions(InventoryForm form) {
     List<RegionForm> submittedRegions = requireNonNullElse(form.regions(), List.of());
     List<RegionForm> cloudRegions =
-        nodes(form)
+        nodeForms(form)
             .map(NodeForm::region)
             .filter(Objects::nonNull)
             .distinct()
@@ -213,14 +213,14 @@ public final class InventoryEditPlanner {
             form.clusters());
   }
 
-  private static Stream<NodeForm> nodes(InventoryForm form) {
+  private static Stream<NodeForm> nodeForms(InventoryForm form) {
     return requireNonNullElse(form.clusters(), List.<ClusterForm>of()).stream()
         .filter(cluster -> cluster != null && cluster.nodes() != null)
         .flatMap(cluster -> requireNonNullElse(cluster.nodes(), List.<NodeForm>of()).stream())
         .filter(Objects::nonNull);
   }
 
-  private static InventoryDraft validate(
+  private static InventoryDraft validateDraft(
       InventoryDraft draft, ViolationCollector violationCollector) {
     new InventoryConsistencyValidator(draft, violationCollector).validate();
     violationCollector.throwIfAny();

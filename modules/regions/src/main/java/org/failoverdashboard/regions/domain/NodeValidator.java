@@ -83,8 +83,8 @@ public final class NodeValidator {
 
   private static @Nullable Integer readReplicationPort(
       FieldValidator fieldValidator, @Nullable Integer value, int port) {
-    int other = readPort(fieldValidator, "replication_port", value, port);
-    return other == port ? null : other;
+    int replicationPort = readPort(fieldValidator, "replication_port", value, port);
+    return replicationPort == port ? null : replicationPort;
   }
 
   private static boolean isPrimary(FieldValidator fieldValidator, @Nullable String role) {
@@ -111,9 +111,9 @@ public final class NodeValidator {
 
   /** Reads the password source and rejects more than one. */
   private static PasswordSource readPasswordSource(NodeForm form, FieldValidator fieldValidator) {
-    boolean keepStored = Boolean.TRUE.equals(form.passwordStored());
+    boolean keepStoredPassword = Boolean.TRUE.equals(form.passwordStored());
     long sourceCount =
-        Stream.of(form.password(), form.passwordReference(), keepStored ? "keep" : null)
+        Stream.of(form.password(), form.passwordReference(), keepStoredPassword ? "keep" : null)
             .filter(Objects::nonNull)
             .count();
     if (sourceCount > 1) {

@@ -24,9 +24,9 @@ public sealed interface PasswordReference {
     }
     if (text.startsWith("env:")) {
       String name = text.substring("env:".length());
-      boolean allowed =
+      boolean nameAllowed =
           VARIABLE_PATTERN.matcher(name).matches() && !name.startsWith(RESERVED_PREFIX);
-      return allowed ? Optional.of(new Variable(name)) : Optional.empty();
+      return nameAllowed ? Optional.of(new Variable(name)) : Optional.empty();
     }
     boolean file = text.startsWith("file:/") && text.indexOf('\0') < 0;
     return file ? Optional.of(new InFile(text.substring("file:".length()))) : Optional.empty();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates a declared policy and fills in its defaults. */
 public final class PolicyValidator {
-  private static final double MIN_OBJECTIVE = 50;
+  private static final double MIN_AVAILABILITY_OBJECTIVE = 50;
 
   /** The shortest failback window. It leaves time for a busy or changing leader instance. */
   private static final Duration MIN_WINDOW = Duration.ofMinutes(10);
@@ -59,18 +59,18 @@ public final class PolicyValidator {
    * delays of the previous profile is not meant as an override.
    */
   private static PolicyForm withoutDelaysOfAnotherProfile(PolicyForm form) {
-    PolicyForm result = form;
+    PolicyForm adjustedForm = form;
     for (TimingProfile profile : TimingProfile.values()) {
-      Map<PolicyField, Long> delays = profile.delays();
+      Map<PolicyField, Long> profileDelays = profile.delays();
       if (form.profile() != null
-          && delays.entrySet().stream()
+          && profileDelays.entrySet().stream()
               .allMatch(it -> it.getValue().equals(it.getKey().of(form)))) {
-        for (PolicyField delay : delays.keySet()) {
-          result = result.with(delay, null);
+        for (PolicyField delayField : profileDelays.keySet()) {
+          adjustedForm = adjustedForm.with(delayField, null);
         }
       }
     }
-    return result;
+    return adjustedForm;
   }
 
   /** Returns whether the value is usable for the remaining checks. */
@@ -82,11 +82,11 @@ public final class PolicyValidator {
     if (value instanceof Number number && field != PolicyField.OBJECTIVE_PERCENT) {
       return checkRange(fieldValidator, field, number.longValue());
     }
-    String expected = unmetRequirement(field, value);
-    if (expected != null) {
-      fieldValidator.reject(field.key(), "must be " + expected + ", was " + value);
+    String requirement = unmetRequirement(field, value);
+    if (requirement != null) {
+      fieldValidator.reject(field.key(), "must be " + requirement + ", was " + value);
     }
-    return expected == null;
+    return requirement == null;
   }
 
   /** Describes the valid values of a field; null if this value is one of them. */
@@ -99,7 +99,7 @@ public final class PolicyValidator {
       case ON_NO_STANDBY -> NoStandbyAction.of((String) value) != null ? null : "block or continue";
       case PROFILE -> TimingProfile.of((String) value) != null ? null : "balanced or fastest";
       case OBJECTIVE_PERCENT ->
-          (Double) value >= MIN_OBJECTIVE && (Double) value < 100
+          (Double) value >= MIN_AVAILABILITY_OBJECTIVE && (Double) value < 100
               ? null
               : "at least 50 and below 100, such as 99.9";
       case HOME ->
@@ -131,27 +131,27 @@ public final class PolicyValidator {
 
   private static void checkSilenceLimit(FieldValidator fieldValidator, Policy policy) {
     long silenceLimitMs = policy.silenceLimit().toMillis();
-    long interval = policy.probeInterval().toMillis();
-    if (silenceLimitMs < interval) {
+    long probeIntervalMs = policy.probeInterval().toMillis();
+    if (silenceLimitMs < probeIntervalMs) {
       fieldValidator.reject(
           "silence_limit_ms",
           "must not be shorter than probe_interval_ms, or a healthy primary appears"
               + " unresponsive between two probes: "
               + silenceLimitMs
               + " is less than "
-              + interval);
+              + probeIntervalMs);
     }
   }
 
   private static boolean checkRegionOrder(FieldValidator fieldValidator, List<?> submitted) {
     List<String> regionOrder = new ArrayList<>();
     for (int i = 0; i < submitted.size(); i++) {
-      String field = PolicyField.REGION_ORDER.key() + "[" + i + "]";
-      String code = fieldValidator.validateName(field, (String) submitted.get(i));
-      if (regionOrder.contains(code)) {
-        fieldValidator.reject(field, code + " is listed twice; remove one entry");
+      String fieldPath = PolicyField.REGION_ORDER.key() + "[" + i + "]";
+      String regionCode = fieldValidator.validateName(fieldPath, (String) submitted.get(i));
+      if (regionOrder.contains(regionCode)) {
+        fieldValidator.reject(fieldPath, regionCode + " is listed twice; remove one entry");
       }
-      regionOrder.add(code);
+      regionOrder.add(regionCode);
     }
     return submitted.stream().allMatch(Objects::nonNull);
   }

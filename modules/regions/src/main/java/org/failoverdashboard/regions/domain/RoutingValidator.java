@@ -24,7 +24,7 @@ final class RoutingValidator {
   private static final int MAX_DATABASES = 32;
   private static final int MAX_SECRET_LENGTH = 1_000;
   private static final int MAX_NAME_LENGTH = 240;
-  private static final List<String> ALGORITHMS =
+  private static final List<String> TSIG_ALGORITHMS =
       List.of("hmac-sha256", "hmac-sha384", "hmac-sha512");
   private static final DnsForm NO_DNS =
       new DnsForm(null, null, null, null, null, null, null, null, null, null, null, null);
@@ -39,24 +39,24 @@ final class RoutingValidator {
   private static final Pattern IPV4_PATTERN =
       Pattern.compile("((25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)(\\.(?!$)|$)){4}");
 
-  private final DeclaredRouting before;
+  private final DeclaredRouting oldRouting;
   private final Map<String, PasswordSource> secrets = new HashMap<>();
 
-  private RoutingValidator(DeclaredRouting before) {
-    this.before = before;
+  private RoutingValidator(DeclaredRouting oldRouting) {
+    this.oldRouting = oldRouting;
   }
 
   /** An omitted part keeps its value, so that a client that does not know it cannot delete it. */
   static DeclaredRouting read(
       @Nullable List<PoolerForm> poolers,
       @Nullable DnsForm dns,
-      DeclaredRouting before,
+      DeclaredRouting oldRouting,
       FieldValidator fields) {
-    RoutingValidator validator = new RoutingValidator(before);
+    RoutingValidator validator = new RoutingValidator(oldRouting);
     return new DeclaredRouting(
         new ClientRouting(
-            validator.readPoolers(poolers == null ? before.poolerForms() : poolers, fields),
-            validator.readDns(dns == null ? before.dnsForm() : dns, fields.nested("dns"))),
+            validator.readPoolers(poolers == null ? oldRouting.poolerForms() : poolers, fields),
+            validator.readDns(dns == null ? oldRouting.dnsForm() : dns, fields.nested("dns"))),
         validator.secrets);
   }
 
@@ -66,7 +66,7 @@ final class RoutingValidator {
     ClientRouting routing = cluster.clients().routing();
     ClientRouting otherRouting = other.clients().routing();
     for (Pooler pooler : routing.poolers()) {
-      if (otherRouting.poolers().stream().anyMatch(it -> conflicts(pooler, it))) {
+      if (otherRouting.poolers().stream().anyMatch(it -> poolersConflict(pooler, it))) {
         reject.accept(
             "poolers",
             "%s is also a pooler of %s; clusters can share a pooler only with different databases and without config_file"
@@ -80,7 +80,7 @@ final class RoutingValidator {
     }
   }
 
-  private static boolean conflicts(Pooler pooler, Pooler other) {
+  private static boolean poolersConflict(Pooler pooler, Pooler other) {
     return pooler.address().equals(other.address())
         && (pooler.configFile() != null
             || other.configFile() != null
@@ -108,8 +108,8 @@ final class RoutingValidator {
           CONFIG_FILE_PATTERN,
           "must be an absolute path of letters, digits and _ . - that contains {node}, such as /etc/pgbouncer/{node}.ini");
     }
-    HostPort proxy = form.proxy() == null ? null : NodeValidator.address(form.proxy());
-    if (form.proxy() != null && (proxy == null || form.configFile() != null)) {
+    HostPort proxyAddress = form.proxy() == null ? null : NodeValidator.address(form.proxy());
+    if (form.proxy() != null && (proxyAddress == null || form.configFile() != null)) {
       fields.reject("proxy", "must be host:port, and cannot be combined with config_file");
     }
     Pooler pooler =
@@ -118,7 +118,7 @@ final class RoutingValidator {
             fields.validateText("user", form.user()),
             readDatabases(Objects.requireNonNullElse(form.databases(), List.of()), fields),
             form.configFile(),
-            proxy);
+            proxyAddress);
     readSecret(
         pooler.secretId(),
         "password",
@@ -160,13 +160,13 @@ final class RoutingValidator {
                 : readNameInZone(zone, "replicas", form.replicas(), fields),
             fields.validateRange("ttl", form.ttl(), 0, 3_600, 5),
             readDnsName("key_name", form.keyName(), fields),
-            Objects.requireNonNullElse(form.algorithm(), ALGORITHMS.getFirst()),
+            Objects.requireNonNullElse(form.algorithm(), TSIG_ALGORITHMS.getFirst()),
             readAddresses(Objects.requireNonNullElse(form.addresses(), Map.of()), fields));
     if (dns.primary().equals(dns.replicas())) {
       fields.reject("replicas", "must differ from primary");
     }
-    if (!ALGORITHMS.contains(dns.algorithm())) {
-      fields.reject("algorithm", "must be one of " + String.join(", ", ALGORITHMS));
+    if (!TSIG_ALGORITHMS.contains(dns.algorithm())) {
+      fields.reject("algorithm", "must be one of " + String.join(", ", TSIG_ALGORITHMS));
     }
     readSecret(
         dns.secretId(),
@@ -186,7 +186,7 @@ final class RoutingValidator {
   private static boolean isBase64(String text) {
     try {
       return Base64.getDecoder().decode(text).length > 0;
-    } catch (IllegalArgumentException invalid) {
+    } catch (IllegalArgumentException decodeFailure) {
       return false;
     }
   }
@@ -204,11 +204,11 @@ final class RoutingValidator {
 
   private static String readNameInZone(
       String zone, String field, @Nullable String value, FieldValidator fields) {
-    String name = readDnsName(field, value, fields);
-    if (!name.isEmpty() && !zone.isEmpty() && !name.endsWith("." + zone)) {
+    String dnsName = readDnsName(field, value, fields);
+    if (!dnsName.isEmpty() && !zone.isEmpty() && !dnsName.endsWith("." + zone)) {
       fields.reject(field, "must be a full name within the zone, such as billing." + zone);
     }
-    return name;
+    return dnsName;
   }
 
   private static String readDnsName(String field, @Nullable String value, FieldValidator fields) {
@@ -221,9 +221,9 @@ final class RoutingValidator {
 
   private static HostPort readAddress(
       @Nullable String host, @Nullable Integer port, int defaultPort, FieldValidator fields) {
-    String name = NodeValidator.readHost(fields, "host", host);
+    String hostName = NodeValidator.readHost(fields, "host", host);
     return new HostPort(
-        name.isEmpty() ? "(missing)" : name,
+        hostName.isEmpty() ? "(missing)" : hostName,
         NodeValidator.readPort(fields, "port", port, defaultPort));
   }
 
@@ -234,7 +234,7 @@ final class RoutingValidator {
       @Nullable String reference,
       @Nullable Boolean keepStored,
       FieldValidator fields) {
-    PasswordSource previous = before.secrets().get(id);
+    PasswordSource previousSecret = oldRouting.secrets().get(id);
     if (plaintext != null && reference != null) {
       fields.reject(field, "specify only one of %s and %s_reference".formatted(field, field));
     }
@@ -252,8 +252,8 @@ final class RoutingValidator {
             "must be env:NAME or file:/PATH, where NAME does not start with FAILOVER_");
       }
       secrets.put(id, new PasswordSource.Reference(reference));
-    } else if (previous != null && !Boolean.FALSE.equals(keepStored)) {
-      secrets.put(id, previous);
+    } else if (previousSecret != null && !Boolean.FALSE.equals(keepStored)) {
+      secrets.put(id, previousSecret);
     } else if (Boolean.TRUE.equals(keepStored)) {
       fields.reject(
           field,

@@ -10,18 +10,18 @@ import org.jspecify.annotations.Nullable;
 /** Collects all validation errors of a document, so that they are reported together. */
 final class ViolationCollector {
   private final List<Violation> violations = new ArrayList<>();
-  private final String root;
+  private final String rootPath;
   private @Nullable Violation conflict;
 
   /**
-   * @param root the path prefix to remove when only part of a document was submitted
+   * @param rootPath the path prefix to remove when only part of a document was submitted
    */
-  ViolationCollector(String root) {
-    this.root = root;
+  ViolationCollector(String rootPath) {
+    this.rootPath = rootPath;
   }
 
   void add(String field, String reason) {
-    String relativeField = field.startsWith(root) ? field.substring(root.length()) : field;
+    String relativeField = field.startsWith(rootPath) ? field.substring(rootPath.length()) : field;
     violations.add(new Violation(relativeField, reason));
   }
 

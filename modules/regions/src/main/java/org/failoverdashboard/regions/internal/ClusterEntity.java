@@ -138,9 +138,9 @@ public class ClusterEntity {
 
   void updatePatroni(DeclaredCluster cluster, SecretCipher cipher) {
     String displayAddress = cluster.patroni() == null ? null : cluster.patroni().displayAddress();
-    String secret = cluster.patroniSecret();
-    if (secret != null) {
-      patroniPassword = cipher.encrypt(id, secret);
+    String patroniSecret = cluster.patroniSecret();
+    if (patroniSecret != null) {
+      patroniPassword = cipher.encrypt(id, patroniSecret);
     } else if (!Objects.equals(displayAddress, patroni)) {
       patroniPassword = null;
     }
@@ -234,9 +234,9 @@ public class ClusterEntity {
   static Policy fromColumn(String column) {
     try {
       return JSON.readValue(column, PolicyForm.class).or(Policy.FASTEST);
-    } catch (JsonProcessingException malformed) {
+    } catch (JsonProcessingException parseFailure) {
       throw new IllegalStateException(
-          "The column cluster.policy does not contain a valid policy", malformed);
+          "The column cluster.policy does not contain a valid policy", parseFailure);
     }
   }
 }

@@ -21,7 +21,7 @@ final class EditLimiter {
   }
 
   <T> T run(Supplier<T> transaction) {
-    if (!acquire()) {
+    if (!acquirePermit()) {
       throw new ControlDatabaseException(
           "The control database is busy with other inventory changes. This change was not saved. Try again.");
     }
@@ -32,7 +32,7 @@ final class EditLimiter {
     }
   }
 
-  private boolean acquire() {
+  private boolean acquirePermit() {
     try {
       return permits.tryAcquire(maxWait.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {

@@ -8,13 +8,13 @@ public final class ExceptionCauses {
 
   /** The first line of the innermost cause's message, or its class where it has none. */
   public static String rootMessage(Throwable failure) {
-    Throwable root = failure;
-    for (int depth = 0; root.getCause() != null && depth < MAX_DEPTH; depth++) {
-      root = root.getCause();
+    Throwable rootCause = failure;
+    for (int depth = 0; rootCause.getCause() != null && depth < MAX_DEPTH; depth++) {
+      rootCause = rootCause.getCause();
     }
-    String message = root.getMessage();
+    String message = rootCause.getMessage();
     return message == null || message.isBlank()
-        ? root.getClass().getSimpleName()
+        ? rootCause.getClass().getSimpleName()
         : message.lines().findFirst().orElse("");
   }
 }

@@ -44,15 +44,15 @@ class InventoryEvents {
   private record EventDescription(String type, String reason) {}
 
   /** Pause and maintenance have their own event types and carry the user's reason. */
-  private static EventDescription describe(
+  private static EventDescription describeChange(
       InventoryEdit edit, InventoryChange change, Actor actor) {
     if (edit instanceof Pause pause) {
-      String type = pause.paused() ? "cluster.paused" : "cluster.resumed";
-      return new EventDescription(type, ReasonValidator.stripped(pause.reason()));
+      String eventType = pause.paused() ? "cluster.paused" : "cluster.resumed";
+      return new EventDescription(eventType, ReasonValidator.stripped(pause.reason()));
     }
     if (edit instanceof Maintenance maintenance) {
-      String type = maintenance.on() ? "node.maintenance_began" : "node.maintenance_ended";
-      return new EventDescription(type, ReasonValidator.stripped(maintenance.reason()));
+      String eventType = maintenance.on() ? "node.maintenance_began" : "node.maintenance_ended";
+      return new EventDescription(eventType, ReasonValidator.stripped(maintenance.reason()));
     }
 
     String objectType = change.what().word();
@@ -64,7 +64,7 @@ class InventoryEvents {
 
   private DomainEvent createEvent(
       InventoryEdit edit, InventoryChange change, Actor actor, Instant now) {
-    EventDescription eventDescription = describe(edit, change, actor);
+    EventDescription eventDescription = describeChange(edit, change, actor);
     return new DomainEvent(
         idGenerator.next(),
         streamName(change),

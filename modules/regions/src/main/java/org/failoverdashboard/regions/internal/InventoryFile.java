@@ -42,7 +42,7 @@ final class InventoryFile {
   private final Path file;
   private final SecretCipher cipher;
   private @Nullable InventorySnapshot savedSnapshot;
-  private boolean failing;
+  private boolean saveFailing;
 
   InventoryFile(Path file, SecretCipher cipher) {
     this.file = file;
@@ -74,23 +74,23 @@ final class InventoryFile {
     }
     Path next = file.resolveSibling(file.getFileName() + ".new");
     try {
-      byte[] encrypted = cipher.encrypt(FORMAT_ID, json.writeValueAsString(snapshot));
+      byte[] ciphertext = cipher.encrypt(FORMAT_ID, json.writeValueAsString(snapshot));
       Files.deleteIfExists(next);
       Files.createFile(
           next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-      Files.write(next, encrypted, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+      Files.write(next, ciphertext, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
       Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
       savedSnapshot = snapshot;
-      failing = false;
+      saveFailing = false;
     } catch (IOException | MissingSecretException failure) {
-      if (!failing) {
+      if (!saveFailing) {
         LOG.log(
             System.Logger.Level.WARNING,
             "Cannot update the local inventory copy {0}: {1}. Retrying.",
             file,
             failure.getMessage());
       }
-      failing = true;
+      saveFailing = true;
     }
   }
 

@@ -76,11 +76,11 @@ final class InventoryRows {
   }
 
   private <T> Map<ClusterId, T> byCluster(Function<ClusterEntity, Optional<T>> property) {
-    Map<ClusterId, T> values = new HashMap<>();
+    Map<ClusterId, T> valuesByCluster = new HashMap<>();
     for (ClusterEntity row : clusters) {
-      property.apply(row).ifPresent(value -> values.put(new ClusterId(row.id()), value));
+      property.apply(row).ifPresent(value -> valuesByCluster.put(new ClusterId(row.id()), value));
     }
-    return values;
+    return valuesByCluster;
   }
 
   VersionedInventory toVersionedInventory() {
@@ -94,11 +94,11 @@ final class InventoryRows {
   void write(InventoryDraft draft) {
     draft.after().regions().forEach(this::write);
     for (DeclaredCluster cluster : draft.after().clusters()) {
-      Optional<DeclaredCluster> before = draft.before().cluster(cluster.name());
-      if (before.isEmpty()) {
-        create(cluster);
-      } else if (!before.get().equals(cluster)) {
-        update(cluster(cluster.name()).orElseThrow(), before.get(), cluster);
+      Optional<DeclaredCluster> oldCluster = draft.before().cluster(cluster.name());
+      if (oldCluster.isEmpty()) {
+        createCluster(cluster);
+      } else if (!oldCluster.get().equals(cluster)) {
+        updateCluster(cluster(cluster.name()).orElseThrow(), oldCluster.get(), cluster);
       }
     }
     clusters.stream()
@@ -116,7 +116,7 @@ final class InventoryRows {
             row -> row.updateFrom(region), () -> entityManager.persist(new RegionEntity(region)));
   }
 
-  private void create(DeclaredCluster cluster) {
+  private void createCluster(DeclaredCluster cluster) {
     ClusterEntity row = new ClusterEntity(idGenerator.next(), cluster);
     row.updatePatroni(cluster, secretCipher);
     row.updateRouting(cluster.clients(), secretCipher);
@@ -129,7 +129,7 @@ final class InventoryRows {
     entityManager.persist(row);
   }
 
-  private void update(ClusterEntity row, DeclaredCluster before, DeclaredCluster after) {
+  private void updateCluster(ClusterEntity row, DeclaredCluster before, DeclaredCluster after) {
     // A change of a node alone would leave the cluster's version as it is.
     entityManager.lock(row, LockModeType.OPTIMISTIC_FORCE_INCREMENT);
     row.updateFrom(after);
@@ -158,7 +158,7 @@ final class InventoryRows {
   private void updateNode(NodeEntity row, DeclaredNode node) {
     row.updateFrom(node);
     switch (node.secret()) {
-      case PasswordSource.Reference(String text) -> row.setPasswordReference(text);
+      case PasswordSource.Reference(String reference) -> row.setPasswordReference(reference);
       case PasswordSource.Plain(String password) ->
           row.setEncryptedPassword(secretCipher.encrypt(row.id(), password));
       case PasswordSource.Stored() -> {}

@@ -97,10 +97,10 @@ record InventorySnapshot(
     if (previous == null) {
       return loaded;
     }
-    Cluster merged = loaded.withLatest(previous.quorum());
+    Cluster mergedCluster = loaded.withLatest(previous.quorum());
     return previous.term() > loaded.term()
-        ? merged.withTerm(previous.term(), previous.primary())
-        : merged;
+        ? mergedCluster.withTerm(previous.term(), previous.primary())
+        : mergedCluster;
   }
 
   InventorySnapshot withPublishedPrimary(ClusterId id, long term, NodeId primary) {
@@ -141,16 +141,16 @@ record InventorySnapshot(
       throw new IllegalStateException(
           "node " + node.name() + " was loaded without its credentials");
     }
-    String host = node.replicationAddress().host();
-    int port = node.replicationAddress().port();
+    String replicationHost = node.replicationAddress().host();
+    int replicationPort = node.replicationAddress().port();
     return new DeclaredNode(
         node.name(),
         node.region(),
         primary,
         node.address().host(),
         node.address().port(),
-        host.equals(node.address().host()) ? null : host,
-        port == node.address().port() ? null : port,
+        replicationHost.equals(node.address().host()) ? null : replicationHost,
+        replicationPort == node.address().port() ? null : replicationPort,
         node.promotion(),
         node.priority(),
         node.maintenance(),

@@ -81,7 +81,7 @@ public class InventoryStore implements MemoryInventory.Source {
 
   @Override
   public void pause(List<Cluster> clusters) {
-    lock();
+    acquireEditLock();
     InventoryRows rows = loadRows();
     for (Cluster cluster : clusters) {
       // Another instance may already have paused it.
@@ -103,13 +103,13 @@ public class InventoryStore implements MemoryInventory.Source {
     }
   }
 
-  InventoryDraft draft(InventoryEdit edit) {
-    return draft(edit, loadRows());
+  InventoryDraft createDraft(InventoryEdit edit) {
+    return createDraft(edit, loadRows());
   }
 
   /** Ends all expired pauses and maintenance periods and returns the edits. */
   List<InventoryEdit> endExpiredSuspensions(Actor actor) {
-    lock();
+    acquireEditLock();
     // Uses the database clock, so that one instance's wrong clock cannot resume failover
     // early.
     Number now =
@@ -124,7 +124,7 @@ public class InventoryStore implements MemoryInventory.Source {
     return expiryEdits;
   }
 
-  private void lock() {
+  private void acquireEditLock() {
     entityManager
         .createNativeQuery("select cast(pg_advisory_xact_lock(:lock) as text)")
         .setParameter("lock", EDIT_LOCK_KEY)
@@ -132,9 +132,9 @@ public class InventoryStore implements MemoryInventory.Source {
   }
 
   InventoryDraft write(InventoryEdit edit, Actor actor) {
-    lock();
+    acquireEditLock();
     InventoryRows rows = loadRows();
-    InventoryDraft draft = draft(edit, rows);
+    InventoryDraft draft = createDraft(edit, rows);
     rows.write(draft);
     if (edit instanceof Import(_, _, ImportSection section) && section != null) {
       entityManager.unwrap(Session.class).doWork(connection -> section.write(connection, actor));
@@ -185,7 +185,7 @@ public class InventoryStore implements MemoryInventory.Source {
   }
 
   /** Plans the edit. A resubmitted, identical password counts as unchanged. */
-  private InventoryDraft draft(InventoryEdit edit, InventoryRows rows) {
+  private InventoryDraft createDraft(InventoryEdit edit, InventoryRows rows) {
     InventoryDraft draft = InventoryEditPlanner.draft(edit, rows.toVersionedInventory());
     return draft.mapClusters(cluster ->
         dropUnchangedPatroniPassword(cluster, rows)
@@ -201,12 +201,12 @@ public class InventoryStore implements MemoryInventory.Source {
   }
 
   private DeclaredRouting dropUnchangedRoutingSecrets(DeclaredCluster cluster, InventoryRows rows) {
-    DeclaredRouting submitted = cluster.clients();
-    return submitted.secrets().isEmpty()
-        ? submitted
+    DeclaredRouting submittedRouting = cluster.clients();
+    return submittedRouting.secrets().isEmpty()
+        ? submittedRouting
         : rows.cluster(cluster.name())
-            .map(row -> row.routing().withoutKnownSecrets(submitted, secretCipher))
-            .orElse(submitted);
+            .map(row -> row.routing().withoutKnownSecrets(submittedRouting, secretCipher))
+            .orElse(submittedRouting);
   }
 
   private DeclaredCluster dropUnchangedPatroniPassword(

@@ -39,7 +39,7 @@ final class MemoryInventory implements Inventory {
   private final Object reloadLock = new Object();
 
   /** The revision of the last read; null before the first. */
-  private @Nullable String revision;
+  private @Nullable String loadedRevision;
 
   private volatile InventorySnapshot snapshot = InventorySnapshot.EMPTY;
 
@@ -176,14 +176,14 @@ final class MemoryInventory implements Inventory {
 
   /** Reads the revision first, so that a concurrent change triggers another reload. */
   private void reloadIfChanged() {
-    String current = source.revision();
-    if (current.equals(revision)) {
+    String currentRevision = source.revision();
+    if (currentRevision.equals(loadedRevision)) {
       return;
     }
     InventorySnapshot loaded = source.read();
     if (isLocalCopy()) {
       // The copy may predate a restore, so none of its terms or versions is kept.
-      revision = current;
+      loadedRevision = currentRevision;
       synchronized (this) {
         snapshot = loaded;
       }
@@ -193,7 +193,7 @@ final class MemoryInventory implements Inventory {
     }
     List<Cluster> staleClusters = snapshot.changesLostIn(loaded);
     if (staleClusters.isEmpty()) {
-      revision = current;
+      loadedRevision = currentRevision;
       updateSnapshot(previous -> loaded.withTermsOf(previous));
     } else {
       InventorySnapshot pausedSnapshot = pauseAndReload(staleClusters, loaded);
@@ -232,9 +232,9 @@ final class MemoryInventory implements Inventory {
 
   private void updateSnapshot(UnaryOperator<InventorySnapshot> change) {
     synchronized (this) {
-      InventorySnapshot before = snapshot;
-      snapshot = change.apply(before);
-      if (snapshot.equals(before)) {
+      InventorySnapshot previousSnapshot = snapshot;
+      snapshot = change.apply(previousSnapshot);
+      if (snapshot.equals(previousSnapshot)) {
         return;
       }
     }

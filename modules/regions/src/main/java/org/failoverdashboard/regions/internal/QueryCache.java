@@ -40,7 +40,7 @@ final class QueryCache implements QueryCacheStats {
 
   private final Time time;
   private final AtomicLong generation = new AtomicLong();
-  private final LongAdder renewals = new LongAdder();
+  private final LongAdder renewalCount = new LongAdder();
   private final Cache<Key, Answer> answers;
 
   @Inject
@@ -60,23 +60,23 @@ final class QueryCache implements QueryCacheStats {
   @SuppressWarnings("unchecked") // a key only ever maps to a result of its type
   <T extends Object> T get(Query<T> query, Supplier<T> loader) {
     Key key = new Key(query, generation.get());
-    Answer answer = answers.get(key, _ -> load(loader));
+    Answer answer = answers.get(key, _ -> loadEntry(loader));
     boolean expired = time.nanoTime() - answer.readNanos() >= TIME_TO_LIVE.toNanos();
     if (expired && answer.readAgain().compareAndSet(false, true)) {
-      answer = renew(key, answer, loader);
+      answer = renewEntry(key, answer, loader);
     }
     return (T) answer.value();
   }
 
-  private <T extends Object> Answer load(Supplier<T> loader) {
+  private <T extends Object> Answer loadEntry(Supplier<T> loader) {
     long startNanos = time.nanoTime();
     return new Answer(loader.get(), startNanos, new AtomicBoolean());
   }
 
-  private <T extends Object> Answer renew(Key key, Answer staleEntry, Supplier<T> loader) {
-    renewals.increment();
+  private <T extends Object> Answer renewEntry(Key key, Answer staleEntry, Supplier<T> loader) {
+    renewalCount.increment();
     try {
-      Answer freshEntry = load(loader);
+      Answer freshEntry = loadEntry(loader);
       answers.put(key, freshEntry);
       return freshEntry;
     } finally {
@@ -92,12 +92,12 @@ final class QueryCache implements QueryCacheStats {
 
   @Override
   public long hits() {
-    return answers.stats().hitCount() - renewals.sum();
+    return answers.stats().hitCount() - renewalCount.sum();
   }
 
   @Override
   public long misses() {
-    return answers.stats().missCount() + renewals.sum();
+    return answers.stats().missCount() + renewalCount.sum();
   }
 
   @Override

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ApplicationScoped
 public class StoredInventoryEditor implements InventoryEditor {
-  private static final String INTEGRITY_VIOLATION_CLASS = "23";
+  private static final String INTEGRITY_SQLSTATE_CLASS = "23";
   private static final Query<InventoryForm> EXPORT_QUERY = new Query<>("export");
   private static final Query<List<VersionedForm<RegionForm>>> REGIONS = new Query<>("regions");
   private static final Query<List<VersionedForm<ClusterForm>>> CLUSTERS = new Query<>("clusters");
@@ -51,7 +51,7 @@ public class StoredInventoryEditor implements InventoryEditor {
   @Inject Event<PauseRequested> pauseEvents;
   @Inject ControlDatabase database;
   @Inject InventoryStore store;
-  @Inject private NodeConnectionValidator servers;
+  @Inject private NodeConnectionValidator connectionValidator;
   @Inject Inventory inventory;
 
   @Override
@@ -85,8 +85,8 @@ public class StoredInventoryEditor implements InventoryEditor {
 
   @Override
   public List<InventoryChange> edit(InventoryEdit edit, Options options, Actor actor) {
-    InventoryDraft draft = limiter.run(() -> withDatabase(() -> store.draft(edit)));
-    servers.refuseForbidden(draft);
+    InventoryDraft draft = limiter.run(() -> withDatabase(() -> store.createDraft(edit)));
+    connectionValidator.refuseForbidden(draft);
     List<InventoryChange> sectionChanges =
         edit instanceof Import(_, _, ImportSection section) && section != null
             ? section.changes()
@@ -94,7 +94,7 @@ public class StoredInventoryEditor implements InventoryEditor {
     if (options.checkServers()) {
       // Runs outside the transaction, so that an unresponsive server does not block other
       // edits.
-      servers.check(draft);
+      connectionValidator.check(draft);
     }
     if (options.dryRun()) {
       return collectChanges(edit, draft, sectionChanges);
@@ -111,8 +111,8 @@ public class StoredInventoryEditor implements InventoryEditor {
   private static List<InventoryChange> collectChanges(
       InventoryEdit edit, InventoryDraft draft, List<InventoryChange> sectionChanges) {
     List<InventoryChange> inventory =
-        edit instanceof Import document
-            ? ImportResets.mark(draft, document.form())
+        edit instanceof Import importEdit
+            ? ImportResets.mark(draft, importEdit.form())
             : draft.changes();
     return Stream.concat(inventory.stream(), sectionChanges.stream()).toList();
   }
@@ -133,8 +133,8 @@ public class StoredInventoryEditor implements InventoryEditor {
         withDatabase(() -> store.endExpiredSuspensions(Actor.rule("time-is-over")));
     cache.invalidate();
     inventory.refresh();
-    for (InventoryEdit end : expiryEdits) {
-      if (end instanceof Pause pause) {
+    for (InventoryEdit expiryEdit : expiryEdits) {
+      if (expiryEdit instanceof Pause pause) {
         notifyOfExpiry(pause);
       }
     }
@@ -154,7 +154,7 @@ public class StoredInventoryEditor implements InventoryEditor {
     try {
       return action.get();
     } catch (RuntimeException failure) {
-      throw translate(failure);
+      throw translateFailure(failure);
     }
   }
 
@@ -163,7 +163,7 @@ public class StoredInventoryEditor implements InventoryEditor {
    *
    * @return the exception to throw; the original if it is not a database error
    */
-  private static RuntimeException translate(RuntimeException failure) {
+  private static RuntimeException translateFailure(RuntimeException failure) {
     if (findCause(failure, OptimisticLockException.class).isPresent()) {
       return new InventoryConflictException(
           "", "the object was modified concurrently; reload it and repeat your change");
@@ -172,7 +172,7 @@ public class StoredInventoryEditor implements InventoryEditor {
     if (sql.isEmpty()) {
       return failure;
     }
-    if (String.valueOf(sql.get().getSQLState()).startsWith(INTEGRITY_VIOLATION_CLASS)) {
+    if (String.valueOf(sql.get().getSQLState()).startsWith(INTEGRITY_SQLSTATE_CLASS)) {
       return new InventoryConflictException(
           "", "the change conflicts with stored data: " + ExceptionCauses.rootMessage(failure));
     }

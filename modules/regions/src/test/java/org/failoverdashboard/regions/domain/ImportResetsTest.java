@@ -48,7 +48,7 @@ class ImportResetsTest {
   }
 
   @Test
-  void marksOmittedFieldsButNotExplicitDefaults() throws IOException {
+  void marksOmittedFieldsAsResetButNotExplicitDefaults() throws IOException {
     importCluster(
         "tags: ['a'], policy: {max_loss_bytes: 7}, "
             + nodeJson("host: 'db2', replication_host: 'lan2', promotion: 'never', priority: 5"));
@@ -64,13 +64,13 @@ class ImportResetsTest {
   }
 
   @Test
-  void marksOmittedRegionFields() throws IOException {
+  void marksOmittedRegionFieldsAsReset() throws IOException {
     assertThat(resetFields(importDocument("{regions: [{code: 'eu-west-1'}]}")))
         .containsExactly("name", "latitude", "longitude");
   }
 
   @Test
-  void doesNotMarkValuesDerivedFromSubmittedField() throws IOException {
+  void valuesDerivedFromSubmittedFieldAreNotMarkedAsReset() throws IOException {
     importCluster("policy: {profile: 'balanced', shutdown_grace_ms: 12345}");
 
     assertThat(
@@ -82,7 +82,7 @@ class ImportResetsTest {
   }
 
   @Test
-  void listsResetsWithinPoolersAndDns() throws IOException {
+  void listsResetFieldsOfPoolersAndDnsSettings() throws IOException {
     importCluster(
         routingJson(
             ", port: 7000, password_reference: 'env:POOL'",
@@ -98,7 +98,7 @@ class ImportResetsTest {
   }
 
   @Test
-  void anAddedPoolerResetsNothing() throws IOException {
+  void addingPoolerResetsNoFields() throws IOException {
     importCluster("poolers: [{%s, port: 7000}]".formatted(POOLER_FIELDS));
 
     assertThat(

@@ -89,7 +89,7 @@ class InventoryEditPlannerTest {
   }
 
   @Test
-  void prunesOnlySubmittedLists() {
+  void pruningAffectsOnlyListsPresentInDocument() {
     InventoryForm oneNode =
         new InventoryForm(
             null,
@@ -282,7 +282,7 @@ class InventoryEditPlannerTest {
   }
 
   @Test
-  void reportsUnknownObject() {
+  void editOfUnknownObjectFailsAsNotInInventory() {
     assertThatThrownBy(() -> draft(new InventoryEdit.Pause("payments", true, "why")))
         .isInstanceOf(NotInInventoryException.class);
     assertThatThrownBy(() -> draft(new InventoryEdit.DeleteNode("orders", "n9", 7)))
@@ -290,7 +290,7 @@ class InventoryEditPlannerTest {
   }
 
   @Test
-  void omitsPathPrefixForSingleObject() {
+  void violationOmitsPathPrefixWhenEditingSingleObject() {
     assertThatThrownBy(() -> draft(new InventoryEdit.CreateNode("orders", node("n3", null, null))))
         .isInstanceOfSatisfying(
             InvalidInputException.class,
@@ -309,7 +309,7 @@ class InventoryEditPlannerTest {
   }
 
   @Test
-  void checksOnlyChangedConnections() {
+  void testsConnectionsOnlyForChangedNodes() {
     InventoryForm form =
         new InventoryForm(
             null,
@@ -391,7 +391,7 @@ class InventoryEditPlannerTest {
   }
 
   @Test
-  void pausingChangesNothingElse() {
+  void pausingClusterChangesOnlyPauseState() {
     DeclaredCluster before = orders().inventory().cluster("orders").orElseThrow();
     DeclaredCluster after = ordersAfter(new InventoryEdit.Pause("orders", true, "why"));
     assertThat(after)
@@ -408,7 +408,7 @@ class InventoryEditPlannerTest {
   }
 
   @Test
-  void maintenanceChangesNothingElse() {
+  void maintenanceEditChangesOnlyMaintenanceState() {
     DeclaredCluster before = orders().inventory().cluster("orders").orElseThrow();
 
     InventoryDraft draft = draft(new InventoryEdit.Maintenance("orders", "n2", true, "why"));

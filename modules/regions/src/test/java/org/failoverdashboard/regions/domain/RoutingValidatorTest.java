@@ -50,7 +50,7 @@ class RoutingValidatorTest {
   }
 
   @Test
-  void omittedOrExportedRoutingIsUnchanged() {
+  void omittingOrReimportingRoutingLeavesItUnchanged() {
     assertThat(stored.routing()).isEqualTo(submitted.routing());
     assertThat(read(null, null, stored)).isEqualTo(stored);
     assertThat(read(stored.poolerForms(), stored.dnsForm(), stored)).isEqualTo(stored);
@@ -66,7 +66,7 @@ class RoutingValidatorTest {
   }
 
   @Test
-  void rejectsUnsafeDatabasesAndNamesOutsideTheZone() {
+  void rejectsUnsafeDatabaseNamesAndDnsNamesOutsideZone() {
     for (String database : List.of("", "pgbouncer", "a\"; SHUTDOWN", "a,b")) {
       assertThatThrownBy(() -> read(List.of(pooler(database, null, null, null)), null, stored))
           .hasMessageContaining("1 to 63");
@@ -76,7 +76,7 @@ class RoutingValidatorTest {
   }
 
   @Test
-  void clustersCannotShareADatabaseOrAName() {
+  void clustersCannotSharePoolerDatabaseOrDnsName() {
     DeclaredCluster cluster =
         new DeclaredCluster("a", Policy.DEFAULT, false, List.of(), null, List.of(), stored, null);
     List<String> rejectedFields = new ArrayList<>();

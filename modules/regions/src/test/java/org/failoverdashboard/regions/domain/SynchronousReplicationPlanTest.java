@@ -34,7 +34,7 @@ class SynchronousReplicationPlanTest {
   }
 
   @Test
-  void renamesStandbysAndUsesOneListForAllNodes() {
+  void planRenamesStandbysAndSetsSameStandbyNamesOnAllNodes() {
     SynchronousReplicationPlan plan =
         SynchronousReplicationPlan.of(
             List.of(
@@ -48,7 +48,7 @@ class SynchronousReplicationPlanTest {
   }
 
   @Test
-  void refusesToReplaceManualListOrFence() {
+  void refusesToReplaceManualStandbyNamesOrFencingValue() {
     assertRejected(
         "b already has synchronous_standby_names = 'x'",
         primary("", "b", "c"),
@@ -57,7 +57,7 @@ class SynchronousReplicationPlanTest {
   }
 
   @Test
-  void updatesGeneratedListToCurrentNodes() {
+  void updatesGeneratedStandbyNamesToMatchCurrentNodes() {
     String before = "ANY 1 (\"a\", \"b\", \"gone\")";
 
     assertThat(
@@ -72,7 +72,7 @@ class SynchronousReplicationPlanTest {
   }
 
   @Test
-  void acceptsSingleStandbyAfterExplicitChoice() {
+  void acceptsSingleStandbyWhenExplicitlyRequested() {
     assertThat(
             SynchronousReplicationPlan.of(List.of(primary("", "b"), standby("b", "b", "")), true)
                 .streaming())
@@ -80,7 +80,7 @@ class SynchronousReplicationPlanTest {
   }
 
   @Test
-  void rejectsSingleStandby() {
+  void rejectsSingleStandbyByDefault() {
     assertRejected(
         "Only 1 of the 2 required promotable standbys are streaming from a",
         primary("", "b"),
@@ -88,7 +88,7 @@ class SynchronousReplicationPlanTest {
   }
 
   @Test
-  void explainsRevertWhenTooFewNodesRemain() {
+  void explainsHowToRevertWhenTooFewNodesRemain() {
     assertRejected(
         "--lose-nothing off", primary(ALL_NODES_LIST, "b"), standby("b", "b", ALL_NODES_LIST));
   }

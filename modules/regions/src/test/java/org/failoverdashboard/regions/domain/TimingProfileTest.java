@@ -27,7 +27,7 @@ class TimingProfileTest {
   }
 
   @Test
-  void newClusterIsBalanced() {
+  void newClusterUsesBalancedProfile() {
     assertThat(PolicyField.all(policyOfNewCluster(PolicyForm.EMPTY)))
         .containsEntry("profile", "balanced")
         .containsEntry("silence_limit_ms", 3_000L)
@@ -56,7 +56,7 @@ class TimingProfileTest {
   }
 
   @Test
-  void documentWithoutProfileKeepsTheStoredOne() {
+  void documentWithoutProfileKeepsStoredProfile() {
     var cluster = new ClusterForm("new", PolicyForm.of(Policy.FASTEST), null, null, null);
     DeclaredInventory stored =
         InventoryDocumentValidator.read(

@@ -86,7 +86,7 @@ class TopologyWalkerTest {
   }
 
   @Test
-  void prefersAddressOverride() {
+  void addressOverrideWinsOverDiscoveredAddress() {
     HostPort overrideAddress = new HostPort("db2.example", 6000);
     addPrimary(PRIMARY, new Standby("s", "10.0.0.2"));
     addStandby(overrideAddress, "s", PRIMARY);
@@ -159,7 +159,7 @@ class TopologyWalkerTest {
   }
 
   @Test
-  void reportsServerLimit() {
+  void discoveryIsIncompleteWhenServerLimitIsReached() {
     List<Standby> standbys =
         IntStream.range(0, 120).mapToObj(i -> new Standby("s" + i, "10.1.0." + i)).toList();
     addPrimary(PRIMARY, standbys.toArray(Standby[]::new));
@@ -188,7 +188,7 @@ class TopologyWalkerTest {
   }
 
   @Test
-  void generatedNameAvoidsApplicationNames() {
+  void generatedNodeNameDoesNotCollideWithApplicationNames() {
     servers.put(
         PRIMARY,
         new ServerFacts(
@@ -319,7 +319,7 @@ class TopologyWalkerTest {
   }
 
   @Test
-  void acceptsOverrideByClientAddress() {
+  void acceptsAddressOverrideKeyedByClientAddress() {
     HostPort overrideAddress = new HostPort("db2.example", 6000);
     addPrimary(PRIMARY, new Standby("walreceiver", "10.0.0.2"));
     addStandby(overrideAddress, "walreceiver", PRIMARY);
@@ -371,7 +371,7 @@ class TopologyWalkerTest {
 
   /** Creating the cluster would refuse it. */
   @Test
-  void requestsOverrideForIpv6Standby() {
+  void asksForAddressOverrideForIpv6Standby() {
     HostPort ipv6Address = new HostPort("fd00::1", 5432);
     addPrimary(PRIMARY, new Standby("s", "fd00::2"));
     addStandby(STANDBY, "s", ipv6Address);

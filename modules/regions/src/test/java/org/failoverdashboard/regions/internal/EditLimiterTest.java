@@ -10,7 +10,7 @@ class EditLimiterTest {
   private final EditLimiter limiter = new EditLimiter(Duration.ZERO);
 
   @Test
-  void rejectsEditsBeyondTheLimitAndRecoversFromFailures() {
+  void rejectsEditsBeyondConcurrencyLimitAndRecoversFromFailures() {
     assertThatThrownBy(() -> runNestedEdits(EditLimiter.MAX_CONCURRENT + 1))
         .hasMessageContaining("This change was not saved");
 

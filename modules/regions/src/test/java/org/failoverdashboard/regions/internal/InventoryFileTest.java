@@ -95,7 +95,7 @@ class InventoryFileTest {
   }
 
   @Test
-  void storesEverythingEncrypted() throws IOException {
+  void inventoryFileIsFullyEncrypted() throws IOException {
     InventorySnapshot saved = inventory();
     file(KEY, Optional.empty()).save(saved);
 
@@ -113,7 +113,7 @@ class InventoryFileTest {
   }
 
   @Test
-  void needsTheCurrentOrPreviousKey() {
+  void readingFileRequiresCurrentOrPreviousKey() {
     file(KEY, Optional.empty()).save(inventory());
 
     assertThat(file(NEW_KEY, Optional.empty()).read()).isEmpty();

@@ -145,7 +145,7 @@ class MemoryInventoryTest {
   }
 
   @Test
-  void doesNotQueryBeforeMigration() {
+  void doesNotQueryControlDatabaseBeforeMigration() {
     database.migrated = false;
     inventory.refresh();
     assertThat(inventory.clusters()).isEmpty();
@@ -173,7 +173,7 @@ class MemoryInventoryTest {
   }
 
   @Test
-  void restoresPauseLostByDatabase() {
+  void restoresClusterPauseLostByControlDatabase() {
     InventorySnapshot before = stored;
     stored = mapClusters(before, cluster -> pausedCopy(cluster, 2));
     inventory.refresh();
@@ -206,7 +206,7 @@ class MemoryInventoryTest {
   }
 
   @Test
-  void doesNotPauseWhenOnlyMetadataChangeWasLost() {
+  void doesNotPauseClusterWhenOnlyMetadataChangeWasLost() {
     InventorySnapshot before = stored;
     stored = mapClusters(before, cluster -> withVersion(cluster, 2));
     inventory.refresh();

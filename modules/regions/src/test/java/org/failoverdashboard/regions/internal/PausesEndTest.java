@@ -27,7 +27,7 @@ class PausesEndTest {
   private final StoredInventoryEditor editor = new StoredInventoryEditor();
 
   @Test
-  void notifiesAllExpiredPausesDespiteListenerFailure() {
+  void reportsAllExpiredPausesDespiteListenerFailure() {
     editor.cache = new QueryCache(new SystemTime());
     editor.store =
         new InventoryStore() {

@@ -66,7 +66,7 @@ class QueryCacheTest {
   }
 
   @Test
-  void reloadsAfterWrite() {
+  void reloadsCachedValueAfterWrite() {
     queryRegions();
 
     cache.invalidate();

@@ -24,13 +24,13 @@ public final class Bench {
   private Bench() {}
 
   public static void main(String[] arguments) {
-    Main.runAndExit(Bench::run, arguments);
+    Main.runAndExit(Bench::runBenchmark, arguments);
   }
 
-  private static void run(List<String> arguments, CommandContext commandContext) {
-    String name = arguments.isEmpty() ? "" : arguments.getFirst();
+  private static void runBenchmark(List<String> arguments, CommandContext commandContext) {
+    String benchmarkName = arguments.isEmpty() ? "" : arguments.getFirst();
     List<String> options = arguments.stream().skip(1).toList();
-    switch (name) {
+    switch (benchmarkName) {
       case "summary" -> SummaryBench.run(options, commandContext);
       case "failover" -> FailoverBench.run(options, commandContext);
       case "clients" -> ClientsBench.run(options, commandContext);
@@ -48,7 +48,7 @@ public final class Bench {
       default ->
           throw new LauncherException(
               "There is no benchmark '"
-                  + name
+                  + benchmarkName
                   + "'; there are: summary, failover, clients, floor, region, start, idle, live, access, history, alerts,"
                   + " lag, soak, three-regions.");
     }

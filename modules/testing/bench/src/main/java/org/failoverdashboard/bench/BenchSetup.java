@@ -12,14 +12,14 @@ public final class BenchSetup {
 
   /** Returns an empty state directory, which stays locked until this process exits. */
   public static Path directory(CommandContext context, String name, String processName) {
-    Path directory = StateDirectory.of(context.repository(), name);
-    StateDirectory.lockAndClear(directory, processName);
-    return directory;
+    Path stateDirectory = StateDirectory.of(context.repository(), name);
+    StateDirectory.lockAndClear(stateDirectory, processName);
+    return stateDirectory;
   }
 
   /** Starts the checkout's Failover Dashboard in the background, until this process exits. */
-  public static LabDashboard dashboard(CommandContext context, Path checkout, Path directory) {
-    var options = LabDashboard.Options.onFreePorts(checkout, directory, context.variables());
+  public static LabDashboard dashboard(CommandContext context, Path checkout, Path stateDirectory) {
+    var options = LabDashboard.Options.onFreePorts(checkout, stateDirectory, context.variables());
     LabDashboard dashboard = LabDashboard.starting(options, context.time());
     ShutdownHook.register("end-bench", dashboard::close);
     return dashboard;

@@ -6,23 +6,23 @@ public final class Histogram {
   private static final int BUCKETS_PER_MS = 10;
   private static final int MICROS_PER_BUCKET = 1_000 / BUCKETS_PER_MS;
 
-  private final int[] counts = new int[MAX_MS * BUCKETS_PER_MS + 1];
-  private long total;
+  private final int[] bucketCounts = new int[MAX_MS * BUCKETS_PER_MS + 1];
+  private long totalCount;
 
   public void record(long micros) {
-    counts[(int) Math.clamp(micros / MICROS_PER_BUCKET, 0, counts.length - 1)]++;
-    total++;
+    bucketCounts[(int) Math.clamp(micros / MICROS_PER_BUCKET, 0, bucketCounts.length - 1)]++;
+    totalCount++;
   }
 
   public void add(Histogram other) {
-    for (int i = 0; i < counts.length; i++) {
-      counts[i] += other.counts[i];
+    for (int i = 0; i < bucketCounts.length; i++) {
+      bucketCounts[i] += other.bucketCounts[i];
     }
-    total += other.total;
+    totalCount += other.totalCount;
   }
 
   public long total() {
-    return total;
+    return totalCount;
   }
 
   /**
@@ -31,11 +31,11 @@ public final class Histogram {
    * @return NaN when there is none
    */
   public double ms(double quantile) {
-    long rank = Math.max(1, (long) Math.ceil(quantile * total));
-    long cumulative = 0;
-    for (int i = 0; i < counts.length; i++) {
-      cumulative += counts[i];
-      if (cumulative >= rank) {
+    long rank = Math.max(1, (long) Math.ceil(quantile * totalCount));
+    long cumulativeCount = 0;
+    for (int i = 0; i < bucketCounts.length; i++) {
+      cumulativeCount += bucketCounts[i];
+      if (cumulativeCount >= rank) {
         // A time lies somewhere in its tenth: the end of it is said.
         return (i + 1.0) / BUCKETS_PER_MS;
       }

@@ -13,9 +13,9 @@ public final class ResultFile {
 
   /** Writes {@code target/bench/NAME.json} and returns its path. */
   public static Path write(CommandContext context, String name, Object result) {
-    Path file = context.repository().resolve("target/bench/" + name + ".json");
-    write(file, result);
-    return file;
+    Path resultFile = context.repository().resolve("target/bench/" + name + ".json");
+    write(resultFile, result);
+    return resultFile;
   }
 
   /** Writes the result, and prints its table and the path. */
@@ -23,12 +23,12 @@ public final class ResultFile {
     context.console().print(table + "\nWritten to " + write(context, name, result));
   }
 
-  public static void write(Path file, Object result) {
+  public static void write(Path resultFile, Object result) {
     try {
-      Files.createDirectories(file.toAbsolutePath().getParent());
-      new JsonMapper().writerWithDefaultPrettyPrinter().writeValue(file.toFile(), result);
+      Files.createDirectories(resultFile.toAbsolutePath().getParent());
+      new JsonMapper().writerWithDefaultPrettyPrinter().writeValue(resultFile.toFile(), result);
     } catch (IOException e) {
-      throw new LauncherException("Cannot write " + file + ": " + e.getMessage(), e);
+      throw new LauncherException("Cannot write " + resultFile + ": " + e.getMessage(), e);
     }
   }
 }

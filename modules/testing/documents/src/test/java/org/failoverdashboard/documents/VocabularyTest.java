@@ -49,7 +49,7 @@ class VocabularyTest {
   }
 
   @Test
-  void findsTermsInVisibleTextButNotInCode() {
+  void findsNonstandardTermsInVisibleTextButNotInCode() {
     assertThat(findTermsInMarkdown("Nobody reads `observer` or [this](people.md).\n```\ncut\n```"))
         .containsExactly("Nobody");
     assertThat(

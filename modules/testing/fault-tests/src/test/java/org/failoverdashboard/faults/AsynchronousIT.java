@@ -37,7 +37,7 @@ class AsynchronousIT {
   /** Its archive died with the primary, and the command that asks it does not return. */
   @Test
   @Tag("long")
-  void scenario1_skipsStandbyWaitingForArchive(FaultLab lab) throws IOException {
+  void scenario1_failoverSkipsStandbyWaitingForArchive(FaultLab lab) throws IOException {
     LabNode oldPrimary = lab.primary();
     LabNode preferred = lab.standbys().getFirst();
     LabNode other = lab.standbys().getLast();

@@ -82,7 +82,7 @@ class ClientRoutingIT extends DedicatedLab {
   }
 
   @Test
-  void switchoverKeepsClientsOrIsRefused() throws Exception {
+  void switchoverKeepsClientConnectionsOrIsRefused() throws Exception {
     LabNode oldPrimary = lab.primary();
     LabNode target = lab.standbys().getFirst();
     try (Connection blocker = first.connect();
@@ -145,7 +145,7 @@ class ClientRoutingIT extends DedicatedLab {
   }
 
   @Test
-  void globalPauseIsReportedAndSurvivesFailover() throws Exception {
+  void globalPoolerPauseIsReportedAndSurvivesFailover() throws Exception {
     try (Connection client = first.connect()) {
       new SqlClient(first::console).execute("PAUSE");
       FutureTask<String> query =
@@ -255,7 +255,7 @@ class ClientRoutingIT extends DedicatedLab {
   /** The lease expires by itself here, as it does in production. */
   @Test
   @Tag("long")
-  void nextLeaderResumesPoolersOfKilledLeader() throws Exception {
+  void nextLeaderResumesPoolersPausedByKilledLeader() throws Exception {
     LabNode oldPrimary = lab.primary();
     try (Connection firstClient = first.connect();
         Connection secondClient = second.connect();

@@ -30,7 +30,8 @@ final class CloudNativePgApiServerIT {
   @TempDir private Path directory;
 
   @Test
-  void acceptsTheRequestsAndReportsErrors() throws IOException, InterruptedException {
+  void apiServerAcceptsPatchRequestsAndFailuresAreReported()
+      throws IOException, InterruptedException {
     assertTrue(
         run("type -P etcd kube-apiserver kubectl helm | wc -l").equals("4"),
         "Kubernetes is not installed (docs/development/testing.md)");

@@ -54,7 +54,7 @@ final class CloudNativePgClientTest {
   }
 
   @Test
-  void retriesAfterAnUnrelatedChange() throws InterruptedException {
+  void retriesPatchAfterUnrelatedConcurrentChange() throws InterruptedException {
     kubernetes.beforePatch =
         () -> {
           kubernetes.set("east", "/metadata/labels", "team", "billing");
@@ -65,7 +65,7 @@ final class CloudNativePgClientTest {
   }
 
   @Test
-  void givesUpAfterThreeConflicts() throws InterruptedException {
+  void stopsRetryingPatchAfterThreeConflicts() throws InterruptedException {
     kubernetes.beforePatch = () -> kubernetes.set("east", "/metadata/labels", "team", "billing");
     ManagerResponse response = east.switchOver(east.status());
     assertThat(response.begun()).isFalse();
@@ -111,7 +111,7 @@ final class CloudNativePgClientTest {
   }
 
   @Test
-  void refusesTheResourceOfAnotherCluster() throws InterruptedException {
+  void rejectsKubernetesResourceOfAnotherCluster() throws InterruptedException {
     kubernetes.set("east", "/metadata/annotations", "failover-dashboard/cluster", "staging");
     assertThat(east.status().silence()).endsWith("failover-dashboard/cluster=east");
   }
@@ -122,7 +122,7 @@ final class CloudNativePgClientTest {
     "token, hunter2 x, one bearer token",
     "server, ftp://127.0.0.1, must contain a URL"
   })
-  void rereadsTheConnectionAndNeverShowsTheToken(String file, String content, String message)
+  void reloadsConnectionSettingsAndNeverRevealsToken(String file, String content, String message)
       throws IOException, InterruptedException {
     assertThat(east.status().silence()).isNull();
     Files.writeString(directory.resolve("local").resolve(file), content);

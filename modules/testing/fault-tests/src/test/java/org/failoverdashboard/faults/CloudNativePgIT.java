@@ -40,7 +40,7 @@ final class CloudNativePgIT {
   private final SystemTime time = new SystemTime();
 
   @Test
-  void evacuatesSwitchesOverOnScheduleAndHandsOverBetweenClusters() throws IOException {
+  void supportsEvacuationScheduledSwitchoverAndCrossClusterHandover() throws IOException {
     try (StandInKubernetes kubernetes = new StandInKubernetes(directory);
         StandInOperator operator = new StandInOperator(directory, kubernetes);
         LabControlDatabase control = new LabControlDatabase(directory.resolve("control"));

@@ -32,7 +32,7 @@ class DyingCandidateIT extends DedicatedLab {
 
   @Test
   @Tag("long")
-  void scenario20_usesNextCandidateAfterCrashBeforePromotion() {
+  void scenario20_promotesNextCandidateWhenFirstCrashesBeforePromotion() {
     LabNode oldPrimary = lab.primary();
     long term = lab.term();
     int timeline = lab.timeline(oldPrimary);
@@ -54,7 +54,7 @@ class DyingCandidateIT extends DedicatedLab {
   }
 
   @Test
-  void scenario20_usesNextCandidateAfterCrashBeforePublication() {
+  void scenario20_promotesNextCandidateWhenFirstCrashesBeforePublication() {
     promoteAndKillCandidate();
   }
 

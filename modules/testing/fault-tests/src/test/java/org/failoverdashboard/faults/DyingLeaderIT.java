@@ -30,27 +30,27 @@ class DyingLeaderIT extends DedicatedLab {
   @ParameterizedTest
   @EnumSource(names = {"PROMOTE", "PUBLISH"})
   @Tag("long")
-  void scenario10_nextLeaderResumesAfterCrashBeforeStepRecord(Moment moment) {
+  void scenario10_failoverResumesAfterLeaderCrashBeforeRecordingStep(Moment moment) {
     assertFailoverSurvivesLeaderCrash(moment, LeaderHandoverFixture::killBeforeRecord);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CUT", "COMPLETE"})
   @Tag("long")
-  void scenario10_nextLeaderResumesAfterCrashBeforeOtherStepRecords(Moment moment) {
+  void scenario10_failoverResumesAfterLeaderCrashBeforeRecordingRemainingSteps(Moment moment) {
     assertFailoverSurvivesLeaderCrash(moment, LeaderHandoverFixture::killBeforeRecord);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CLAIM", "PROMOTE"})
-  void scenario10_nextLeaderResumesAfterCrashBeforeStepEffect(Moment moment) {
+  void scenario10_failoverResumesAfterLeaderCrashBeforeExecutingStep(Moment moment) {
     assertFailoverSurvivesLeaderCrash(moment, LeaderHandoverFixture::killBeforeEffect);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PUBLISH"})
   @Tag("long")
-  void scenario10_nextLeaderResumesAfterCrashBeforeOtherStepEffects(Moment moment) {
+  void scenario10_failoverResumesAfterLeaderCrashBeforeExecutingRemainingSteps(Moment moment) {
     assertFailoverSurvivesLeaderCrash(moment, LeaderHandoverFixture::killBeforeEffect);
   }
 
@@ -89,7 +89,7 @@ class DyingLeaderIT extends DedicatedLab {
   /** What was written there until then would be lost with a promotion that nobody has begun. */
   @Test
   @Tag("long")
-  void scenario10_primaryKeepsRoleIfBackBeforeSingleInstance() {
+  void scenario10_primaryKeepsRoleIfItReturnsBeforeOnlyInstanceRestarts() {
     FailoverAssertions before = FailoverAssertions.from(lab);
     try (LeaderHandoverFixture handoverFixture =
         LeaderHandoverFixture.startWithBreakpoint(lab, Moment.PROMOTE)) {

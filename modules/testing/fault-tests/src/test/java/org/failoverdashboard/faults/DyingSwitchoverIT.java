@@ -34,7 +34,7 @@ class DyingSwitchoverIT extends DedicatedLab {
 
   @ParameterizedTest
   @EnumSource(names = {"QUIESCE", "PROMOTE"})
-  void scenario10_rollsBackAfterCrashBeforePromotionIntent(Moment moment) {
+  void scenario10_switchoverRollsBackIfLeaderCrashesBeforePromotionIntent(Moment moment) {
     runWithLeaderCrash(
         moment, LeaderHandoverFixture::killBeforeRecord, FailoverAssertions::assertRolledBack);
   }
@@ -42,7 +42,7 @@ class DyingSwitchoverIT extends DedicatedLab {
   @ParameterizedTest
   @EnumSource(names = {"PROMOTE"})
   @Tag("long")
-  void scenario10_completesAfterCrashAtPromotionIntent(Moment moment) {
+  void scenario10_switchoverCompletesIfLeaderCrashesAfterPromotionIntent(Moment moment) {
     runWithLeaderCrash(
         moment, LeaderHandoverFixture::killBeforeEffect, FailoverAssertions::assertSingleFailover);
   }
@@ -50,7 +50,7 @@ class DyingSwitchoverIT extends DedicatedLab {
   @ParameterizedTest
   @EnumSource(names = {"CLAIM", "CUT", "QUIESCE"})
   @Tag("long")
-  void scenario10_rollsBackAfterCrashAtEarlierStep(Moment moment) {
+  void scenario10_switchoverRollsBackIfLeaderCrashesAtStepBeforePromotion(Moment moment) {
     runWithLeaderCrash(
         moment, LeaderHandoverFixture::killBeforeEffect, FailoverAssertions::assertRolledBack);
   }
@@ -58,7 +58,7 @@ class DyingSwitchoverIT extends DedicatedLab {
   @ParameterizedTest
   @EnumSource(names = {"CUT"})
   @Tag("long")
-  void scenario10_rollsBackAfterCrashBeforeAnyChange(Moment moment) {
+  void scenario10_switchoverRollsBackIfLeaderCrashesBeforeAnyChange(Moment moment) {
     runWithLeaderCrash(
         moment, LeaderHandoverFixture::killBeforeRecord, FailoverAssertions::assertRolledBack);
   }
@@ -67,7 +67,7 @@ class DyingSwitchoverIT extends DedicatedLab {
   @ParameterizedTest
   @EnumSource(names = {"CLAIM", "PUBLISH", "COMPLETE"})
   @Tag("long")
-  void scenario10_completesAfterCrashBeforeClaimOrAfterPromotion(Moment moment) {
+  void scenario10_switchoverCompletesIfLeaderCrashesBeforeClaimOrAfterPromotion(Moment moment) {
     runWithLeaderCrash(
         moment, LeaderHandoverFixture::killBeforeRecord, FailoverAssertions::assertSingleFailover);
   }
@@ -75,7 +75,7 @@ class DyingSwitchoverIT extends DedicatedLab {
   @ParameterizedTest
   @EnumSource(names = {"PUBLISH"})
   @Tag("long")
-  void scenario10_completesAfterCrashFollowingPublication(Moment moment) {
+  void scenario10_switchoverCompletesIfLeaderCrashesAfterPublication(Moment moment) {
     runWithLeaderCrash(
         moment, LeaderHandoverFixture::killBeforeEffect, FailoverAssertions::assertSingleFailover);
   }
@@ -98,7 +98,7 @@ class DyingSwitchoverIT extends DedicatedLab {
   @ParameterizedTest(name = "the promotion was recorded: {0}")
   @ValueSource(booleans = {false, true})
   @Tag("long")
-  void rollsBackWhenLeaderAndControlDatabaseCrash(boolean recorded) {
+  void switchoverRollsBackWhenLeaderAndControlDatabaseCrash(boolean recorded) {
     lab.awaitStoredUpstreams();
     FailoverAssertions before = FailoverAssertions.from(lab);
     try (LeaderHandoverFixture handoverFixture =

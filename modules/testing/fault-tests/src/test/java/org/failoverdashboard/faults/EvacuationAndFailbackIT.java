@@ -101,7 +101,7 @@ class EvacuationAndFailbackIT {
   /** Nobody else could take over: the cluster stays, says why, and moves when it is tried again. */
   @Test
   @Tag("long")
-  void skipsClusterWithUnreachableTargetUntilRetry() throws SQLException {
+  void evacuationSkipsClusterWithUnreachableTargetUntilRetry() throws SQLException {
     try (FaultLab lab =
         FaultLab.plan().instances("one").asynchronous().nodes("eu", "us").start(directory)) {
       LabNode originalPrimary = lab.primary();

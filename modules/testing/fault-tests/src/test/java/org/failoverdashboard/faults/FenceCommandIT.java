@@ -90,7 +90,7 @@ class FenceCommandIT extends DedicatedLab {
 
   @Test
   @Tag("long")
-  void aHangingFenceBlocksUntilAnOperatorOverridesIt() {
+  void hangingFenceCommandBlocksFailoverUntilOperatorOverrides() {
     LabNode oldPrimary = lab.primary();
     writeScript("fence.sh", "sleep 100");
     isolate(oldPrimary);

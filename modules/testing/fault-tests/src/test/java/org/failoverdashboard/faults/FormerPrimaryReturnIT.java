@@ -54,7 +54,7 @@ class FormerPrimaryReturnIT {
   /** A server writes WAL when it comes up, which the new primary never had. */
   @Test
   @Tag("slow")
-  void returningStandbyFollowsNewPrimaryInsteadOfFormer() throws SQLException {
+  void returningStandbyFollowsNewPrimaryNotFormerPrimary() throws SQLException {
     try (FaultLab lab = FaultLab.plan().asynchronous().instances("one").start(directory)) {
       LabNode oldPrimary = lab.primary();
       LabNode offlineStandby = lab.standbys().getLast();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("fault")
 class LastStandbyIT {
   @Test
-  void scenario8_refusesStaleLastStandbyAndReportsBytesAtRisk(FaultLab lab) {
+  void scenario8_refusesToPromoteStaleLastStandbyAndReportsBytesAtRisk(FaultLab lab) {
     LabNode primary = lab.primary();
     LabNode staleStandby = lab.standbys().getFirst();
     LabNode currentStandby = lab.standbys().getLast();

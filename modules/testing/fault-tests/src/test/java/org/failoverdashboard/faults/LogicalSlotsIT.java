@@ -123,7 +123,7 @@ class LogicalSlotsIT {
   /** Without a consumer, the slot never reaches the start of its copies. */
   @Test
   @Tag("long")
-  void losingASlotNeedsAnOverrideAndLeavesNoCopy() throws Exception {
+  void switchoverThatLosesASlotNeedsOverrideAndLeavesNoSlotCopy() throws Exception {
     try (FaultLab lab =
         plan(CREATE_CDC_SLOT_SQL, CREATE_CDC_SLOT_SQL.replace("cdc", "dropped")).start(directory)) {
       LabNode first = lab.primary();
@@ -151,7 +151,7 @@ class LogicalSlotsIT {
 
   @Test
   @Tag("long")
-  void rollbackKeepsTheOriginalAndDropsTheActivatedSlot() throws Exception {
+  void rollbackKeepsOriginalSlotAndDropsActivatedCopy() throws Exception {
     try (FaultLab lab =
             plan(CREATE_CDC_SLOT_SQL)
                 .hooks(Map.of("FAILOVER_BEFORE_PROMOTION_COMMAND", "/bin/false"))

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("fault")
 class LostPrimaryIT {
   @Test
-  void scenario1_failsOverKilledProcessesWithoutDataLoss(FaultLab lab) {
+  void scenario1_failsOverWithoutDataLossWhenPrimaryProcessesAreKilled(FaultLab lab) {
     LabNode oldPrimary = lab.primary();
     long term = lab.term();
 

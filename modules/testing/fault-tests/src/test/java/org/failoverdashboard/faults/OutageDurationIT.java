@@ -44,7 +44,7 @@ class OutageDurationIT {
 
   @Test
   @Tag("long")
-  void crashEndsWithThePromotion() {
+  void outageFromPrimaryCrashEndsAtPromotion() {
     primary.server().killHost();
 
     assertOutageEndsWith("incident.writable");
@@ -52,7 +52,7 @@ class OutageDurationIT {
 
   @Test
   @Tag("long")
-  void freezeEndsWithThePromotion() {
+  void outageFromFrozenPrimaryEndsAtPromotion() {
     lab.pause(primary);
     try {
       assertOutageEndsWith("incident.writable");
@@ -62,7 +62,7 @@ class OutageDurationIT {
   }
 
   @Test
-  void blockedCommitsEndWithoutTheFormerPrimary() {
+  void commitOutageEndsWithoutWaitingForFormerPrimary() {
     failOverWithoutReplication();
     LabNode promoted = lab.awaitFailoverFrom(primary);
     assertThat(lab.emittedEvents("incident.writable")).isEmpty();
@@ -74,7 +74,7 @@ class OutageDurationIT {
 
   @Test
   @Tag("long")
-  void blockedCommitsEndWhileTheFailoverWaitsForAStandby() {
+  void commitOutageCanEndWhileFailoverWaitsForAStandby() {
     failOverWithoutReplication();
 
     lab.execute(
@@ -87,7 +87,7 @@ class OutageDurationIT {
 
   @Test
   @Tag("long")
-  void stallEndsWhenAStandbyReconnects() {
+  void commitStallEndsWhenAStandbyReconnects() {
     lab.setReplicationFault(primary, LinkFault.CUT);
     lab.assertNoFailoverFor(Duration.ofSeconds(9));
 

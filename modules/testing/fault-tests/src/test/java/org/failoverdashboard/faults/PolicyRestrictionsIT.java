@@ -78,7 +78,7 @@ class PolicyRestrictionsIT {
 
   @Test
   @Tag("long")
-  void scenario22_skipsStandbyMarkedNeverPromote(FaultLab lab) {
+  void scenario22_failoverSkipsStandbyMarkedNeverPromote(FaultLab lab) {
     LabNode oldPrimary = lab.primary();
     List<LabNode> standbys = lab.standbys();
     lab.updateNode(standbys.getFirst(), "promotion", "NEVER");

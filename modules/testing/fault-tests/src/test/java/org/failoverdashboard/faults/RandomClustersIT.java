@@ -24,7 +24,7 @@ class RandomClustersIT {
   /** Three switchovers, one of them past a paused standby, and a crash. */
   @Test
   @Timeout(240)
-  void randomClustersKeepGuaranteesForSelectedSeeds() throws Exception {
+  void failoverGuaranteesHoldOnRandomClustersForSelectedSeeds() throws Exception {
     assertThat(
             ServersBench.run(
                 List.of(61L, 123L, 148L, 181L), POSTGRES_VERSION, MAX_CONCURRENT, directory))
@@ -34,7 +34,7 @@ class RandomClustersIT {
   @Test
   @Tag("long")
   @Timeout(7_200)
-  void randomClustersKeepGuaranteesForManySeeds() throws Exception {
+  void failoverGuaranteesHoldOnRandomClustersForManySeeds() throws Exception {
     List<Long> seeds = LongStream.rangeClosed(1, 200).boxed().toList();
 
     assertThat(ServersBench.run(seeds, POSTGRES_VERSION, MAX_CONCURRENT, directory)).isEmpty();

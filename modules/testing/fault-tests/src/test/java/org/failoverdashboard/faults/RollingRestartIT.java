@@ -146,7 +146,7 @@ class RollingRestartIT extends DedicatedLab {
 
   @Test
   @Tag("long")
-  void rejectsBrokenConfigurationAndCommandWithoutEffect() throws Exception {
+  void rejectsBrokenConfigurationAndCommandThatDoesNotRestartServer() throws Exception {
     Path file = lab.standbys().getLast().server().dataDirectory().resolve("postgresql.auto.conf");
     String validConfig = Files.readString(file);
     Files.writeString(file, validConfig + "shared_buffers = 'plenty'\n");
@@ -160,7 +160,7 @@ class RollingRestartIT extends DedicatedLab {
 
   @Test
   @Tag("long")
-  void nextLeaderContinuesWithoutRepeatingTheCommand() throws Exception {
+  void nextLeaderContinuesWithoutRepeatingTheRestartCommand() throws Exception {
     lab.standbys()
         .forEach(node -> lab.execute(node, "alter system set max_files_per_process = 900"));
     writeRestartScript(WAIT_COMMAND + RESTART_COMMAND);
@@ -180,7 +180,7 @@ class RollingRestartIT extends DedicatedLab {
 
   @Test
   @Tag("long")
-  void primaryFailureIsHandledWhileTheCommandHangs() throws Exception {
+  void primaryFailureIsHandledWhileRestartCommandHangs() throws Exception {
     LabNode oldPrimary = lab.primary();
     writeRestartScript(WAIT_COMMAND + "exit 1");
     UUID id = start(RESTART_ALL);
@@ -203,7 +203,7 @@ class RollingRestartIT extends DedicatedLab {
 
   @Test
   @Tag("long")
-  void lowersLimitByRestartingThePrimaryFirst() throws Exception {
+  void restartsPrimaryFirstWhenLoweringMaxLocksSetting() throws Exception {
     long term = lab.term();
     setEverywhere("max_locks_per_transaction = 32");
     assertThatThrownBy(() -> start(RESTART_ALL))
@@ -247,7 +247,7 @@ class RollingRestartIT extends DedicatedLab {
   }
 
   @Test
-  void rebuildWorksDuringAPauseAndRestoresTheSlot() {
+  void standbyRebuildWorksOnPausedClusterAndRestoresItsSlot() {
     LabNode standby = lab.standbys().getFirst();
     lab.setClusterPaused(true);
     lab.execute(lab.primary(), "select pg_create_physical_replication_slot('lost', true)");

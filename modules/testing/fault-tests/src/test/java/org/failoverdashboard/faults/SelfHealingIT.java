@@ -53,7 +53,7 @@ class SelfHealingIT extends DedicatedLab {
   }
 
   @Test
-  void retainsWalOnEveryNode() {
+  void appliesWalRetentionPolicyOnEveryNode() {
     lab.policy(Policies.withFields(POLICY, "wal_retention_bytes", 2L << 30));
 
     lab.await(
@@ -71,7 +71,7 @@ class SelfHealingIT extends DedicatedLab {
   }
 
   @Test
-  void releasesCommitsThatWaitForReplayWhenNoNewConnectionIsPossible() {
+  void releasesCommitsWaitingForReplayDespiteConnectionLimit() {
     LabNode standby = lab.standbys().getFirst();
     String limit = "alter role " + lab.cluster.observer().user() + " connection limit ";
     lab.execute(lab.primary(), limit + 0);

@@ -101,7 +101,7 @@ class TwoInstallationsIT {
   /** Neither acts by itself, as every cluster begins that is added. */
   @Test
   @Tag("long")
-  void switchoverStaysWithInstallationThatReceivedIt() throws SQLException {
+  void onlyInstallationThatReceivedSwitchoverExecutesIt() throws SQLException {
     Policy manualPolicy =
         Policies.withFields(Policies.withShortDelays(), "automatic_failover", false);
     try (FaultLab lab = FaultLab.plan().instances("one").policy(manualPolicy).start(directory);
@@ -147,7 +147,7 @@ class TwoInstallationsIT {
    */
   @Test
   @Tag("long")
-  void recoversPrimaryOfLostTermFromNodes() throws SQLException {
+  void identifiesPrimaryFromNodesAfterTermRecordIsLost() throws SQLException {
     try (FaultLab lab =
         FaultLab.plan()
             .asynchronous()

@@ -38,7 +38,7 @@ class WalArchiveIT {
   @TempDir private Path directory;
 
   @Test
-  void pointInTimeRecoveryCrossesAFailoverOnlyAfterTheBackfill() throws Exception {
+  void pointInTimeRecoveryPastFailoverNeedsArchiveBackfill() throws Exception {
     PgBackRest repository = new PgBackRest(archiveDirectory());
     try (FaultLab lab = start(FaultLab.plan().postgresHome(PgBackRest.POSTGRES_HOME))) {
       LabNode formerPrimary = lab.primary();
@@ -89,7 +89,7 @@ class WalArchiveIT {
 
   @Test
   @Tag("long")
-  void refusedDuplicateBlocksNothingAndCanBeDismissedOnANewLeader() throws Exception {
+  void refusedDuplicateWalSegmentBlocksNothingAndNewLeaderCanDismissIt() throws Exception {
     try (FaultLab lab = start(FaultLab.plan())) {
       LabNode formerPrimary = lab.primary();
       for (LabNode standby : lab.standbys()) {
@@ -144,7 +144,7 @@ class WalArchiveIT {
 
   @Test
   @Tag("long")
-  void returningPrimaryClosesTheGapOfAnExternalPromotion() throws Exception {
+  void returningPrimaryFillsArchiveGapLeftByExternalPromotion() throws Exception {
     try (FaultLab lab =
         start(
             FaultLab.plan()

@@ -16,7 +16,7 @@ final class BalancedProfileScenariosTest {
   }
 
   @Test
-  void restartKeepsThePrimary() {
+  void primaryRestartCausesNoFailover() {
     try (Stage stage = balancedStage(Stage.ANY_1)) {
       stage.injectFault(1, "shut down:", stage.server(1)::shutDown);
       stage.run(25);
@@ -52,7 +52,7 @@ final class BalancedProfileScenariosTest {
   }
 
   @Test
-  void crashWithALosslessCandidateFailsOverAtOnce() {
+  void crashWithLosslessCandidateCausesImmediateFailover() {
     try (Stage stage = balancedStage(Stage.ANY_1)) {
       stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.runMillis(500);
@@ -61,7 +61,7 @@ final class BalancedProfileScenariosTest {
   }
 
   @Test
-  void failoverThatMayLoseDataWaits() {
+  void failoverThatMayLoseDataIsDelayed() {
     try (Stage stage = balancedStage(Stage.ASYNCHRONOUS)) {
       stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(9);
@@ -72,7 +72,7 @@ final class BalancedProfileScenariosTest {
   }
 
   @Test
-  void shortOutageKeepsThePrimary() {
+  void shortOutageCausesNoFailover() {
     try (Stage stage = balancedStage(Stage.ANY_1)) {
       stage.injectFault(
           1,
@@ -98,7 +98,7 @@ final class BalancedProfileScenariosTest {
   }
 
   @Test
-  void firewallRejectFailsOverWhenAQuorumStopsCommits() {
+  void firewallRejectCausesFailoverWhenQuorumBlocksCommits() {
     try (Stage stage = balancedStage(Stage.ANY_1)) {
       stage.simulationRun.reject("orders-1");
       stage.run(6);

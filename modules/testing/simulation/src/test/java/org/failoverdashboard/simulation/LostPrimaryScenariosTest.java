@@ -21,7 +21,7 @@ final class LostPrimaryScenariosTest {
   private static final Duration RECOVERY_TIME = Duration.ofSeconds(1);
 
   @Test
-  void row1FailsOverKilledPrimaryImmediately() {
+  void scenario1FailsOverKilledPrimaryImmediately() {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(1);
@@ -32,7 +32,7 @@ final class LostPrimaryScenariosTest {
   }
 
   @Test
-  void row1FailsOverPoweredOffPrimaryAfterTimeout() {
+  void scenario1FailsOverPoweredOffPrimaryAfterTimeout() {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.injectFault(1, "without power:", stage.server(1)::powerOff);
       stage.runMillis(400);
@@ -44,7 +44,7 @@ final class LostPrimaryScenariosTest {
 
   /** The invariants see to it that it acknowledges nothing between its waking and its fencing. */
   @Test
-  void row2FailsOverHungPrimaryAndFencesItOnResume() {
+  void scenario2FailsOverHungPrimaryAndFencesItOnResume() {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.simulationRun.withoutRejoin();
       stage.simulationRun.stubbornClient("orders-1", "orders-1");
@@ -59,7 +59,7 @@ final class LostPrimaryScenariosTest {
   }
 
   @Test
-  void row5FailsOverIsolatedPrimaryWithDetachedQuorum() {
+  void scenario5FailsOverIsolatedPrimaryWithDetachedQuorum() {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       List<String> otherHosts = stage.simulationRun.othersThan("orders-1");
       stage.simulationRun.stubbornClient("orders-1", "orders-1");
@@ -70,7 +70,7 @@ final class LostPrimaryScenariosTest {
   }
 
   @Test
-  void row5KeepsIsolatedPrimaryWhenDataLossIsPossible() {
+  void scenario5KeepsIsolatedPrimaryWhenDataLossIsPossible() {
     try (Stage stage = Stage.create(ASYNCHRONOUS, 1)) {
       List<String> otherHosts = stage.simulationRun.othersThan("orders-1");
       stage.simulationRun.stubbornClient("orders-1", "orders-1");
@@ -83,7 +83,7 @@ final class LostPrimaryScenariosTest {
   }
 
   @Test
-  void row17FailsOverFlappingPrimaryOncePerCooldown() {
+  void scenario17FailsOverFlappingPrimaryOncePerCooldown() {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
@@ -100,7 +100,7 @@ final class LostPrimaryScenariosTest {
   }
 
   @Test
-  void row20UsesNextCandidateAfterCrashDuringPromotion() {
+  void scenario20UsesNextCandidateAfterCrashDuringPromotion() {
     try (Stage stage = Stage.create(fiveNodes(), 1)) {
       stage.simulationRun.onPromotion(server ->
           stage.simulationRun.fault(server.name(), "killed while promoted:", server::kill));
@@ -114,7 +114,7 @@ final class LostPrimaryScenariosTest {
 
   /** What the dead one held was read before, so that the other may follow it without loss. */
   @Test
-  void row20PromotesLastNodeAndWaitsForStandby() {
+  void scenario20PromotesLastNodeAndWaitsForStandby() {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.simulationRun.onPromotion(server ->
           stage.simulationRun.fault(server.name(), "killed while promoted:", server::kill));
@@ -128,7 +128,7 @@ final class LostPrimaryScenariosTest {
 
   /** Whoever leads next finds a promotion that was intended, and nobody there to be promoted. */
   @Test
-  void row20UsesNextCandidateWhenCandidateAndLeaderCrash() {
+  void scenario20UsesNextCandidateWhenCandidateAndLeaderCrash() {
     try (Stage stage = Stage.create(fiveNodes(), 2)) {
       InstanceHost leader = stage.leader();
       stage.simulationRun.onPromotion(server -> {
@@ -146,7 +146,7 @@ final class LostPrimaryScenariosTest {
   /** It comes back as a primary that nobody published: it must not serve anybody. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void row20FencesCrashedPromotedNodeOnReturn(int instanceCount) {
+  void scenario20FencesCrashedPromotedNodeOnReturn(int instanceCount) {
     try (Stage stage = Stage.create(fiveNodes(), instanceCount)) {
       stage.simulationRun.withoutRejoin();
       List<SimulatedServer> crashedServers = new ArrayList<>();
@@ -188,7 +188,7 @@ final class LostPrimaryScenariosTest {
   }
 
   @Test
-  void row21FencesAndRejoinsReturningPrimary() {
+  void scenario21FencesAndRejoinsReturningPrimary() {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.simulationRun.withoutRejoin();
       stage.injectFault(1, "killed:", stage.server(1)::kill);

@@ -106,14 +106,14 @@ final class LostRegionTest {
   @ParameterizedTest
   @EnumSource
   @Tag("slow")
-  void failsOverOnlyAffectedClustersInSmallFleet(Trouble trouble) {
+  void regionFaultFailsOverOnlyAffectedClustersInSmallFleet(Trouble trouble) {
     run(SMALL_FLEET_SIZE, "eu", trouble);
   }
 
   @ParameterizedTest
   @EnumSource
   @Tag("long")
-  void failsOverOnlyAffectedClustersInLargeFleet(Trouble trouble) {
+  void regionFaultFailsOverOnlyAffectedClustersInLargeFleet(Trouble trouble) {
     run(LARGE_FLEET_SIZE, "eu", trouble);
   }
 
@@ -121,7 +121,7 @@ final class LostRegionTest {
   @ParameterizedTest
   @ValueSource(strings = {"us", "ap", "sa", "af", "oc"})
   @Tag("long")
-  void survivesLossOfAnyRegion(String region) {
+  void fleetSurvivesLossOfAnyRegion(String region) {
     run(LARGE_FLEET_SIZE, region, Trouble.LOST);
   }
 
@@ -129,7 +129,7 @@ final class LostRegionTest {
   @ParameterizedTest
   @MethodSource
   @Tag("long")
-  void handlesFaultsInOtherInstanceRegions(String region, Trouble trouble) {
+  void fleetSurvivesFaultsInRegionsOfOtherInstances(String region, Trouble trouble) {
     run(SMALL_FLEET_SIZE, region, trouble);
   }
 

@@ -39,7 +39,7 @@ final class ManagedReplicationScenariosTest {
   }
 
   @Test
-  void survivesLossOfPrimaryRegion() {
+  void clusterSurvivesLossOfPrimaryRegion() {
     try (Stage stage = stage(CONTINUE, 1, "eu", "us", "eu")) {
       assertThat(synchronousSetting(stage, 1)).isEqualTo(standbyNames(2));
       assertThat(synchronousSetting(stage, 2)).isEqualTo(standbyNames(1, 3));
@@ -52,7 +52,7 @@ final class ManagedReplicationScenariosTest {
   }
 
   @Test
-  void failsOverAfterLostStandbyWasDropped() {
+  void failsOverAfterLostStandbyLeftSynchronousList() {
     try (Stage stage = stage(BLOCK, 1, "eu", "us", "ap")) {
       powerOff(stage, 3);
       stage.run(8);
@@ -64,7 +64,7 @@ final class ManagedReplicationScenariosTest {
   }
 
   @Test
-  void blocksWithoutRemoteStandby() {
+  void commitsStallWithoutStandbyInAnotherRegion() {
     try (Stage stage = stage(BLOCK, 1, "eu", "us", "eu")) {
       powerOff(stage, 2);
       stage.run(15);
@@ -74,7 +74,7 @@ final class ManagedReplicationScenariosTest {
   }
 
   @Test
-  void continuesWithLocalStandbyThenAloneAndRecovers() {
+  void commitsContinueWithLocalStandbyThenWithoutAnyUntilRecovery() {
     try (Stage stage = stage(CONTINUE, 1, "eu", "us", "eu")) {
       stage.killAndRestart(2, 18);
       stage.run(8);
@@ -91,7 +91,7 @@ final class ManagedReplicationScenariosTest {
   }
 
   @Test
-  void followsInventoryChanges() {
+  void synchronousStandbyNamesFollowInventoryChanges() {
     try (Stage stage = stage(BLOCK, 1, "eu", "us", "ap")) {
       stage.simulationRun.setMember(stage.spec, "orders-3", false);
       stage.run(8);
@@ -104,7 +104,7 @@ final class ManagedReplicationScenariosTest {
   }
 
   @Test
-  void keepsUserListAndFailsOverByIt() {
+  void keepsAndUsesUserDefinedStandbyNamesInFailover() {
     try (Stage stage = stage(CONTINUE, 1, "eu", "us", "eu")) {
       IntStream.of(1, 2, 3).forEach(node -> stage.server(node).settings().synchronous(Stage.ANY_1));
       stage.run(8);

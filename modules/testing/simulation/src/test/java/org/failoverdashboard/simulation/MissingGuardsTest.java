@@ -45,7 +45,7 @@ final class MissingGuardsTest {
   }
 
   @Test
-  void takesUnrecordedStepsWithoutIntents() {
+  void stepsRunUnrecordedWhenIntentRecordingIsDisabled() {
     assertThat(
             violatedInvariant(
                 SYNCHRONOUS, 1, DisabledSafeguard.INTENT_SKIPPED, MissingGuardsTest::killPrimary))
@@ -79,7 +79,7 @@ final class MissingGuardsTest {
 
   /** The primary wakes while a standby is promoted, and the other still confirms its commits. */
   @Test
-  void formerPrimaryKeepsAcknowledgingWithoutDetach() {
+  void formerPrimaryKeepsAcknowledgingCommitsUnlessStandbysAreDetached() {
     assertThat(
             violatedInvariant(
                 SYNCHRONOUS,
@@ -155,7 +155,7 @@ final class MissingGuardsTest {
 
   /** A role's own setting goes before the server's; nobody confirms what it writes. */
   @Test
-  void readOnlyFenceAloneAcknowledgesForcedWrites() {
+  void readOnlyFenceAloneDoesNotStopForcedWrites() {
     ClusterSpec lossAllowedSpec =
         ClusterSpec.of("orders", 3, ASYNCHRONOUS, policy(1, Long.MAX_VALUE));
     Consumer<Stage> returnScenario =

@@ -14,7 +14,7 @@ final class NetworkScenariosTest {
   private static final List<String> STANDBYS = List.of("orders-2", "orders-3");
 
   @Test
-  void row3KeepsPrimaryUnreachableOnlyFromInstances() {
+  void scenario3KeepsPrimaryUnreachableOnlyFromInstances() {
     try (Stage stage = Stage.create(ANY_1, 3, policy(2, 0))) {
       stage.injectFault(
           1,
@@ -28,7 +28,7 @@ final class NetworkScenariosTest {
   }
 
   @Test
-  void row4KeepsPrimaryUnreachableFromOneOfThreeInstances() {
+  void scenario4KeepsPrimaryUnreachableFromOneOfThreeInstances() {
     try (Stage stage = Stage.create(ANY_1, 3, policy(2, 0))) {
       String leader = stage.leader().host();
       stage.injectFault(
@@ -42,7 +42,7 @@ final class NetworkScenariosTest {
 
   /** Its commits wait, and nobody else could take them either: a failover would not help. */
   @Test
-  void row6KeepsPrimaryDisconnectedOnlyFromStandbys() {
+  void scenario6KeepsPrimaryDisconnectedOnlyFromStandbys() {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.injectFault(
           1, "cut from standbys:", () -> stage.simulationRun.isolate("orders-1", STANDBYS));
@@ -55,7 +55,7 @@ final class NetworkScenariosTest {
   /** Whichever it is taken for, the invariants hold throughout and it ends by itself. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void row7HandlesOneWayPartitionOfPrimary(boolean outboundOnly) {
+  void scenario7OneWayPartitionedPrimaryStopsAcceptingWrites(boolean outboundOnly) {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       List<String> otherHosts = stage.simulationRun.othersThan("orders-1");
       stage.simulationRun.stubbornClient("orders-1", "orders-1");

@@ -22,13 +22,13 @@ final class ObserverScenariosTest {
 
   @Test
   @Tag("slow")
-  void row10PromotesOnceAfterLeaderCrashAtAnyCall() {
+  void scenario10PromotesOnceAfterLeaderCrashAtAnyCall() {
     assertOnePromotion(2, (_, leader) -> leader.crash());
   }
 
   @Test
   @Tag("slow")
-  void row12PromotesOnceAfterControlDatabaseRestartAtAnyCall() {
+  void scenario12PromotesOnceAfterControlDatabaseRestartAtAnyCall() {
     long downNanos = Duration.ofSeconds(3).toNanos();
     assertOnePromotion(
         1,
@@ -65,7 +65,7 @@ final class ObserverScenariosTest {
   }
 
   @Test
-  void row11OnlyOneOfTwoLeadersClaimsTerm() {
+  void scenario11OnlyOneOfTwoLeadersClaimsTerm() {
     try (Stage stage = Stage.create(ANY_1, 2)) {
       InstanceHost first = stage.leader();
       stage.simulationRun.controlClock(Duration.ofHours(1));
@@ -81,7 +81,7 @@ final class ObserverScenariosTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 8, 14, 20, 26, 32, 38, 44, 50, 60, 70})
   @Tag("slow")
-  void row18LeaderSuspendedMidFailoverTakesNoStaleAction(int callCount) {
+  void scenario18LeaderSuspendedMidFailoverTakesNoStaleAction(int callCount) {
     try (Stage stage = Stage.create(ANY_1, 2)) {
       InstanceHost leader = stage.leader();
       stage.injectFault(1, "killed:", stage.server(1)::kill);
@@ -93,7 +93,7 @@ final class ObserverScenariosTest {
   }
 
   @Test
-  void row19DecisionsIgnoreWallClock() {
+  void scenario19DecisionsIgnoreWallClock() {
     try (Stage stage = Stage.create(ANY_1, 2, policy(2, 0))) {
       stage
           .simulationRun
@@ -110,7 +110,7 @@ final class ObserverScenariosTest {
   }
 
   @Test
-  void replacesLeaderDisconnectedFromControlDatabase() {
+  void leaderIsReplacedWhenDisconnectedFromControlDatabase() {
     try (Stage stage = Stage.create(ANY_1, 2)) {
       String leader = stage.leader().host();
       stage.injectFault(1, "killed:", stage.server(1)::kill);

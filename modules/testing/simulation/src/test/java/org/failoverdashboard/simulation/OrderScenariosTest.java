@@ -43,7 +43,7 @@ final class OrderScenariosTest {
   }
 
   @Test
-  void switchesOverAndBack() {
+  void switchoverAndSwitchbackBothComplete() {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.simulationRun.switchOver(stage.spec, "orders-2");
       stage.run(20);
@@ -76,7 +76,7 @@ final class OrderScenariosTest {
   /** Every call to the outside that the leader makes in the three seconds after the order. */
   @Test
   @Tag("slow")
-  void row10SwitchoverCompletesOrRollsBackAfterLeaderCrash() {
+  void scenario10SwitchoverCompletesOrRollsBackAfterLeaderCrash() {
     int completedCount = 0;
     int rollbackCount = 0;
     for (int callCount = 1; callCount <= SWITCHOVER_CALL_COUNT; callCount++) {
@@ -101,7 +101,7 @@ final class OrderScenariosTest {
   /** It refuses nothing and answers nothing, as one whose host hangs. */
   @Test
   @Tag("slow")
-  void row12WritesResumeWhenControlDatabaseHangsDuringSwitchover() {
+  void scenario12WritesResumeWhenControlDatabaseHangsDuringSwitchover() {
     int rollbackCount = 0;
     for (int callCount = 1; callCount <= SWITCHOVER_CALL_COUNT; callCount += 3) {
       try (Stage stage = Stage.create(ANY_1, 1)) {
@@ -130,7 +130,7 @@ final class OrderScenariosTest {
   /** The other observer is left, which nothing lets lead. */
   @Test
   @Tag("slow")
-  void row12WritesResumeWhenLeaderAndControlDatabaseFail() {
+  void scenario12WritesResumeWhenLeaderAndControlDatabaseFail() {
     List<Integer> blockedAtCalls = new ArrayList<>();
     for (int callCount = 1; callCount <= SWITCHOVER_CALL_COUNT; callCount += 3) {
       try (Stage stage = Stage.create(ANY_1, 2)) {
@@ -161,7 +161,7 @@ final class OrderScenariosTest {
   /** It goes on with the database, out of the other's sight: never do two take writes. */
   @Test
   @Tag("slow")
-  void row12IsolatedInstanceDoesNotRollBackLiveLeadersSwitchover() {
+  void scenario12IsolatedInstanceDoesNotRollBackLiveLeadersSwitchover() {
     for (int callCount = 1; callCount <= SWITCHOVER_CALL_COUNT; callCount += 8) {
       try (Stage stage = Stage.create(ANY_1, 2)) {
         InstanceHost leader = stage.leader();
@@ -192,7 +192,7 @@ final class OrderScenariosTest {
   /** As where both stand in one region: that of the primary and the leader lives on. */
   @Test
   @Tag("slow")
-  void row12WritesResumeWhenTargetAndControlDatabaseFail() {
+  void scenario12WritesResumeWhenTargetAndControlDatabaseFail() {
     List<Integer> blockedAtCalls = new ArrayList<>();
     for (int callCount = 1; callCount <= 40; callCount++) {
       try (Stage stage = Stage.create(ANY_1, 1)) {
@@ -223,7 +223,7 @@ final class OrderScenariosTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 8, 14, 20, 26, 32, 38, 44, 50})
   @Tag("slow")
-  void row18LeaderSuspendedMidSwitchoverTakesNoStaleAction(int callCount) {
+  void scenario18LeaderSuspendedMidSwitchoverTakesNoStaleAction(int callCount) {
     try (Stage stage = Stage.create(ANY_1, 2)) {
       InstanceHost leader = stage.leader();
       stage.simulationRun.switchOver(stage.spec, "orders-2");
@@ -284,7 +284,7 @@ final class OrderScenariosTest {
   }
 
   @Test
-  void row8OperatorCanAcceptDataLossOfStaleStandby() {
+  void scenario8OperatorCanAcceptDataLossOfStaleStandby() {
     try (Stage stage = Stage.create(ASYNCHRONOUS, 1, policy(1, 256))) {
       stage.injectFault(3, "killed:", stage.server(3)::kill);
       stage.injectFault(
@@ -308,7 +308,7 @@ final class OrderScenariosTest {
   /** Whoever names the node has chosen its history, and loses the rows of the other. */
   @ParameterizedTest
   @ValueSource(strings = {"orders-2", "orders-3"})
-  void row9OperatorChoosesAmongDivergedTimelines(String target) {
+  void scenario9OperatorChoosesAmongDivergedTimelines(String target) {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.simulationRun.pauseCluster(stage.spec, true);
       stage.run(6);
@@ -333,7 +333,7 @@ final class OrderScenariosTest {
   }
 
   @Test
-  void row17OperatorCanOverrideCooldown() {
+  void scenario17OperatorCanOverrideCooldown() {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(20);

@@ -19,7 +19,7 @@ final class RecordsScenariosTest {
   @EnumSource(
       value = Phase.class,
       names = {"DOWN", "READ_ONLY"})
-  void row12DefersFailoverUntilControlDatabaseReturns(Phase phase) {
+  void scenario12DefersFailoverUntilControlDatabaseReturns(Phase phase) {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.simulationRun.control().phase(phase);
       stage.run(10);
@@ -36,7 +36,7 @@ final class RecordsScenariosTest {
   }
 
   @Test
-  void row12SlowControlDatabaseDelaysButNeverRepeatsFailover() {
+  void scenario12SlowControlDatabaseDelaysButNeverRepeatsFailover() {
     try (Stage stage = Stage.create(ANY_1, 2)) {
       stage.simulationRun.control().phase(Phase.SLOW);
       stage.injectFault(1, "killed:", stage.server(1)::kill);
@@ -54,7 +54,7 @@ final class RecordsScenariosTest {
    */
   @Test
   @Tag("slow")
-  void row12StandbysActAsWitnessesAfterFailoverRecordsAreLost() {
+  void scenario12StandbysActAsWitnessesAfterFailoverRecordsAreLost() {
     for (int callCount = 1; callCount < CALLS_BEFORE_PROMOTION; callCount++) {
       try (Stage stage = Stage.create(ANY_1, 2)) {
         InstanceHost leader = stage.leader();
@@ -80,7 +80,7 @@ final class RecordsScenariosTest {
 
   /** No world has a Redis: what is decided here is decided without one. */
   @Test
-  void row13DecisionsNeedNoRedis() {
+  void scenario13FailoverWorksWithoutRedis() {
     try (Stage stage = Stage.create(ANY_1, 3)) {
       stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(3);

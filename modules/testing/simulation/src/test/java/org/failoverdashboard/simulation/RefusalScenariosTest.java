@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A failover would be wrong, and an operator is told: rows 8, 9, 14, 15, 16 and 22. */
 final class RefusalScenariosTest {
   @Test
-  void row8DoesNotPromoteStaleStandby() {
+  void scenario8DoesNotPromoteStaleStandby() {
     try (Stage stage = Stage.create(ASYNCHRONOUS, 1, policy(1, 256))) {
       stage.injectFault(3, "killed:", stage.server(3)::kill);
       stage.injectFault(
@@ -33,7 +33,7 @@ final class RefusalScenariosTest {
   }
 
   @Test
-  void row9DivergedTimelinesRequireOperator() {
+  void scenario9DivergedTimelinesRequireOperator() {
     try (Stage stage = Stage.create(ASYNCHRONOUS, 1)) {
       stage.simulationRun.promoteByHand("orders-2");
       stage.run(10);
@@ -46,7 +46,7 @@ final class RefusalScenariosTest {
   }
 
   @Test
-  void row9DivergedStandbyBlocksFailover() {
+  void scenario9DivergedStandbyBlocksFailover() {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.simulationRun.pauseCluster(stage.spec, true);
       stage.run(6);
@@ -66,7 +66,7 @@ final class RefusalScenariosTest {
   @EnumSource(
       value = FailureKind.class,
       names = {"TOO_MANY_CONNECTIONS", "AUTHENTICATION"})
-  void row14KeepsPrimaryThatRejectsConnections(FailureKind kind) {
+  void scenario14KeepsPrimaryThatRejectsConnections(FailureKind kind) {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.injectFault(1, "rejects:", () -> stage.server(1).rejectAll(kind));
       stage.run(20);
@@ -76,7 +76,7 @@ final class RefusalScenariosTest {
   }
 
   @Test
-  void row14KeepsPrimaryInCrashRecovery() {
+  void scenario14KeepsPrimaryInCrashRecovery() {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.injectFault(
           1,
@@ -92,7 +92,7 @@ final class RefusalScenariosTest {
   }
 
   @Test
-  void row15KeepsWriteStalledPrimaryUnlessPolicyAllowsFailover() {
+  void scenario15KeepsWriteStalledPrimaryUnlessPolicyAllowsFailover() {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.injectFault(1, "disk wedged:", () -> stage.server(1).wedge(true));
       stage.run(30);
@@ -103,7 +103,7 @@ final class RefusalScenariosTest {
 
   /** Its standbys hold the same tables, on disks that may be as full. */
   @Test
-  void row15KeepsPrimaryWithFullDiskRegardlessOfPolicy() {
+  void scenario15KeepsPrimaryWithFullDiskRegardlessOfPolicy() {
     Policy lenientPolicy =
         policy(1, 0).with(PolicyField.ON_WRITES_STALLED, FailureResponse.FAIL_OVER);
     try (Stage stage = Stage.create(ANY_1, 1, lenientPolicy)) {
@@ -119,7 +119,7 @@ final class RefusalScenariosTest {
   }
 
   @Test
-  void row16BlocksFailoversWhenThirdOfFleetIsUnreachable() {
+  void scenario16BlocksFailoversWhenThirdOfFleetIsUnreachable() {
     try (Stage stage = Stage.create(Stage.fleet(6), 1)) {
       stage.powerOffPrimaries(3);
       stage.run(20);
@@ -129,7 +129,7 @@ final class RefusalScenariosTest {
   }
 
   @Test
-  void row22TakesNoActionOnPausedCluster() {
+  void scenario22TakesNoActionOnPausedCluster() {
     try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.simulationRun.pauseCluster(stage.spec, true);
       stage.run(6);
@@ -141,7 +141,7 @@ final class RefusalScenariosTest {
   }
 
   @Test
-  void row22NeitherDetachesNorPromotesNodeInMaintenance() {
+  void scenario22NeitherDetachesNorPromotesNodeInMaintenance() {
     ClusterSpec spec =
         ClusterSpec.of("orders", 3, ANY_1, policy(1, 0)).with("orders-2", true, Promotion.ALLOWED);
     try (Stage stage = Stage.create(spec, 1)) {
@@ -153,7 +153,7 @@ final class RefusalScenariosTest {
   }
 
   @Test
-  void row22SkipsNodeMarkedNeverPromote() {
+  void scenario22SkipsNodeMarkedNeverPromote() {
     ClusterSpec spec =
         ClusterSpec.of("orders", 3, ANY_1, policy(1, 0)).with("orders-2", false, Promotion.NEVER);
     try (Stage stage = Stage.create(spec, 1)) {

@@ -81,7 +81,7 @@ final class SeededWorldsTest {
   }
 
   @Test
-  void repointsAStandbyAfterTheInstanceFailedFollowingItsIntent() {
+  void repointsStandbyAfterInstanceFailsHavingRecordedIntent() {
     assertThatCode(() -> RandomSimulationRun.runManaged(123)).doesNotThrowAnyException();
   }
 }

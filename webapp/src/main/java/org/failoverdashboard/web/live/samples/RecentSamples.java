@@ -28,7 +28,7 @@ public class RecentSamples {
   @Inject private FaultSimulationService simulationService;
   @Inject private Time time;
 
-  private final Map<String, SampleRing> rings = new ConcurrentHashMap<>();
+  private final Map<String, SampleRing> ringsByCluster = new ConcurrentHashMap<>();
 
   /** A second has passed. */
   public void sample() {
@@ -36,24 +36,24 @@ public class RecentSamples {
     Set<String> monitoredClusters = new HashSet<>();
     for (ClusterView view : live.clusters()) {
       monitoredClusters.add(view.name());
-      rings
+      ringsByCluster
           .computeIfAbsent(view.name(), _ -> new SampleRing(MAX_SAMPLES))
           .add(simulationService.applyTo(view), now);
     }
-    rings.keySet().retainAll(monitoredClusters);
+    ringsByCluster.keySet().retainAll(monitoredClusters);
   }
 
   /** Returns each cluster's highest lag for every 30 seconds, sorted by cluster name. */
   Map<String, List<@Nullable Long>> lagTrends() {
     Instant now = time.now();
-    Map<String, List<@Nullable Long>> trends = new TreeMap<>();
-    rings.forEach((name, ring) ->
-        trends.put(name, ring.peakLag(now, Duration.ofSeconds(30), MAX_SAMPLES / 30)));
-    return trends;
+    Map<String, List<@Nullable Long>> trendsByCluster = new TreeMap<>();
+    ringsByCluster.forEach((name, ring) ->
+        trendsByCluster.put(name, ring.peakLag(now, Duration.ofSeconds(30), MAX_SAMPLES / 30)));
+    return trendsByCluster;
   }
 
   /** Empty when no cluster of that name is watched. */
   Optional<Samples> samplesSince(String cluster, Instant start) {
-    return Optional.ofNullable(rings.get(cluster)).map(ring -> ring.samplesSince(start));
+    return Optional.ofNullable(ringsByCluster.get(cluster)).map(ring -> ring.samplesSince(start));
   }
 }

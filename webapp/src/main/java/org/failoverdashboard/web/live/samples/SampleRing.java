@@ -30,13 +30,13 @@ final class SampleRing {
     final long[] position;
     final boolean[] primary;
 
-    Track(int size) {
-      lagBytes = new long[size];
-      lagMs = new float[size];
-      roundTripMs = new float[size];
-      position = new long[size];
-      primary = new boolean[size];
-      for (int index = 0; index < size; index++) {
+    Track(int capacity) {
+      lagBytes = new long[capacity];
+      lagMs = new float[capacity];
+      roundTripMs = new float[capacity];
+      position = new long[capacity];
+      primary = new boolean[capacity];
+      for (int index = 0; index < capacity; index++) {
         clearSlot(index);
       }
     }
@@ -62,27 +62,27 @@ final class SampleRing {
     }
   }
 
-  private final int size;
-  private final long[] times;
-  private final Map<String, Track> tracks = new LinkedHashMap<>();
+  private final int capacity;
+  private final long[] sampleTimesMs;
+  private final Map<String, Track> tracksByNode = new LinkedHashMap<>();
   private long sampleCount;
 
   /**
-   * @param size how many samples are kept
+   * @param capacity how many samples are kept
    */
-  SampleRing(int size) {
-    this.size = size;
-    this.times = new long[size];
+  SampleRing(int capacity) {
+    this.capacity = capacity;
+    this.sampleTimesMs = new long[capacity];
   }
 
   synchronized void add(ClusterView view, Instant now) {
-    int index = Math.toIntExact(sampleCount % size);
-    times[index] = now.toEpochMilli();
-    Set<String> names = view.nodes().stream().map(NodeView::name).collect(Collectors.toSet());
-    tracks.keySet().retainAll(names);
+    int index = Math.toIntExact(sampleCount % capacity);
+    sampleTimesMs[index] = now.toEpochMilli();
+    Set<String> nodeNames = view.nodes().stream().map(NodeView::name).collect(Collectors.toSet());
+    tracksByNode.keySet().retainAll(nodeNames);
     for (NodeView node : view.nodes()) {
-      tracks
-          .computeIfAbsent(node.name(), _ -> new Track(size))
+      tracksByNode
+          .computeIfAbsent(node.name(), _ -> new Track(capacity))
           .record(index, node, node.id().equals(view.primary()));
     }
     sampleCount++;
@@ -90,12 +90,12 @@ final class SampleRing {
 
   /** All after that moment, the oldest first. */
   synchronized Samples samplesSince(Instant start) {
-    long from = start.toEpochMilli();
-    int[] indexes = indexesAfter(from);
+    long fromMillis = start.toEpochMilli();
+    int[] indexes = indexesAfter(fromMillis);
     List<Samples.OfNode> nodes = new ArrayList<>();
-    tracks.forEach((name, track) -> nodes.add(toNodeSamples(name, track, indexes)));
+    tracksByNode.forEach((name, track) -> nodes.add(toNodeSamples(name, track, indexes)));
     List<Instant> timestamps =
-        Arrays.stream(indexes).mapToObj(i -> Instant.ofEpochMilli(times[i])).toList();
+        Arrays.stream(indexes).mapToObj(i -> Instant.ofEpochMilli(sampleTimesMs[i])).toList();
     return new Samples(timestamps, nodes);
   }
 
@@ -105,23 +105,23 @@ final class SampleRing {
     long[] peaks = new long[count];
     Arrays.fill(peaks, NO_VALUE);
     for (int slot : indexesAfter(from)) {
-      int index = Math.clamp((times[slot] - from - 1) / interval.toMillis(), 0, count - 1);
-      for (Track track : tracks.values()) {
+      int index = Math.clamp((sampleTimesMs[slot] - from - 1) / interval.toMillis(), 0, count - 1);
+      for (Track track : tracksByNode.values()) {
         peaks[index] = Math.max(peaks[index], track.lagBytes[slot]);
       }
     }
-    List<@Nullable Long> result = new ArrayList<>(count);
+    List<@Nullable Long> peakValues = new ArrayList<>(count);
     for (long peak : peaks) {
-      result.add(valueOrNull(peak));
+      peakValues.add(valueOrNull(peak));
     }
-    return result;
+    return peakValues;
   }
 
   private int[] indexesAfter(long from) {
-    long oldest = Math.max(0, sampleCount - size);
-    return LongStream.range(oldest, sampleCount)
-        .mapToInt(number -> Math.toIntExact(number % size))
-        .filter(index -> times[index] > from)
+    long oldestSample = Math.max(0, sampleCount - capacity);
+    return LongStream.range(oldestSample, sampleCount)
+        .mapToInt(number -> Math.toIntExact(number % capacity))
+        .filter(index -> sampleTimesMs[index] > from)
         .toArray();
   }
 
@@ -129,16 +129,16 @@ final class SampleRing {
     List<@Nullable Long> lagBytes = new ArrayList<>(indexes.length);
     List<@Nullable Double> lagMs = new ArrayList<>(indexes.length);
     List<@Nullable Double> roundTripMs = new ArrayList<>(indexes.length);
-    List<@Nullable Long> position = new ArrayList<>(indexes.length);
+    List<@Nullable Long> walPositions = new ArrayList<>(indexes.length);
     List<Boolean> primary = new ArrayList<>(indexes.length);
     for (int index : indexes) {
       lagBytes.add(valueOrNull(track.lagBytes[index]));
       lagMs.add(roundMillis(track.lagMs[index]));
       roundTripMs.add(roundMillis(track.roundTripMs[index]));
-      position.add(valueOrNull(track.position[index]));
+      walPositions.add(valueOrNull(track.position[index]));
       primary.add(track.primary[index]);
     }
-    return new Samples.OfNode(name, lagBytes, lagMs, roundTripMs, position, primary);
+    return new Samples.OfNode(name, lagBytes, lagMs, roundTripMs, walPositions, primary);
   }
 
   private static @Nullable Long valueOrNull(long value) {

@@ -47,7 +47,7 @@ public class TrendsResource {
               + " completed drill or switchover. It is unknown if history_available is false.")
   @APIResponse(responseCode = "200", description = "One item per cluster that you can view")
   public ClusterTrends trends() {
-    Optional<Map<String, Instant>> drills = lastDrills();
+    Optional<Map<String, Instant>> lastDrillTimes = lastDrills();
     return new ClusterTrends(
         samples.lagTrends().entrySet().stream()
             .filter(lag -> caller.visible().sees(lag.getKey()))
@@ -55,8 +55,8 @@ public class TrendsResource {
                 new ClusterTrend(
                     lag.getKey(),
                     lag.getValue(),
-                    drills.orElse(Map.of()).get(lag.getKey()),
-                    drills.isPresent()))
+                    lastDrillTimes.orElse(Map.of()).get(lag.getKey()),
+                    lastDrillTimes.isPresent()))
             .toList());
   }
 

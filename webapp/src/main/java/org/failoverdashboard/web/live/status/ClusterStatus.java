@@ -148,8 +148,8 @@ public record ClusterStatus(
           formatLsn(sender == null ? null : sender.flushed()),
           node.syncState(),
           node.lagBytes(),
-          millis(node.lagTime()),
-          millis(node.roundTrip()),
+          toMillis(node.lagTime()),
+          toMillis(node.roundTrip()),
           node.lastAnswerAt(),
           node.since(),
           node.simulated() == null ? null : node.simulated().word(),
@@ -163,7 +163,7 @@ public record ClusterStatus(
     }
 
     /** Converts to milliseconds with microsecond precision. */
-    private static @Nullable Double millis(@Nullable Duration duration) {
+    private static @Nullable Double toMillis(@Nullable Duration duration) {
       return duration == null ? null : duration.toNanos() / 1_000 / 1_000.0;
     }
   }

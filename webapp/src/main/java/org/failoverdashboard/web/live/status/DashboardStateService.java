@@ -22,7 +22,7 @@ public class DashboardStateService {
   private static final int MAX_INCIDENTS = 20;
 
   public static final int MAX_EVENTS = 60;
-  private static final int SCAN_FACTOR = 10;
+  private static final int EVENT_SCAN_FACTOR = 10;
 
   @Inject private LiveClusterViews live;
   @Inject private Inventory inventory;
@@ -36,8 +36,8 @@ public class DashboardStateService {
 
   /** Returns the visible state. For restricted users, more events are scanned to fill the list. */
   public DashboardState now(VisibleClusters visibleClusters) {
-    int events = MAX_EVENTS * (visibleClusters.everything() ? 1 : SCAN_FACTOR);
-    return fullState(events).restrictTo(visibleClusters).limitHistory(MAX_INCIDENTS, MAX_EVENTS);
+    int maxEvents = MAX_EVENTS * (visibleClusters.everything() ? 1 : EVENT_SCAN_FACTOR);
+    return fullState(maxEvents).restrictTo(visibleClusters).limitHistory(MAX_INCIDENTS, MAX_EVENTS);
   }
 
   private DashboardState fullState(int maxEvents) {

@@ -90,37 +90,37 @@ public class DegradedComponents {
   static final class HistoryGap {
     private static final Duration NOTICE_DURATION = Duration.ofHours(1);
 
-    private long events;
-    private long samples;
-    private Instant last = Instant.MIN;
+    private long lostEventCount;
+    private long lostSampleCount;
+    private Instant lastLossAt = Instant.MIN;
 
     /**
      * @param lostEvents the number lost since startup
      * @return the notice, if any
      */
     synchronized Optional<Degraded> update(long lostEvents, long lostSamples, Instant now) {
-      if (lostEvents > events || lostSamples > samples) {
-        last = now;
+      if (lostEvents > lostEventCount || lostSamples > lostSampleCount) {
+        lastLossAt = now;
       }
-      events = lostEvents;
-      samples = lostSamples;
-      return last.isAfter(now.minus(NOTICE_DURATION))
+      lostEventCount = lostEvents;
+      lostSampleCount = lostSamples;
+      return lastLossAt.isAfter(now.minus(NOTICE_DURATION))
           ? Optional.of(new Degraded("history", describeLoss()))
           : Optional.empty();
     }
 
     private String describeLoss() {
       List<String> losses = new ArrayList<>();
-      if (events > 0) {
-        losses.add(String.format(Locale.ROOT, "%,d events", events));
+      if (lostEventCount > 0) {
+        losses.add(String.format(Locale.ROOT, "%,d events", lostEventCount));
       }
-      if (samples > 0) {
-        losses.add(String.format(Locale.ROOT, "%,d samples", samples));
+      if (lostSampleCount > 0) {
+        losses.add(String.format(Locale.ROOT, "%,d samples", lostSampleCount));
       }
       return "History has a gap: "
           + String.join(" and ", losses)
           + " were lost since this instance started, most recently at "
-          + last.truncatedTo(ChronoUnit.SECONDS)
+          + lastLossAt.truncatedTo(ChronoUnit.SECONDS)
           + ".";
     }
   }

@@ -79,9 +79,9 @@ public class InstanceStatusService {
 
   private static ObserverStatus unregisteredStatus(String name, List<PeerView> peerViews) {
     long ageMs = ageMs(peerViews);
-    boolean lost = ageMs >= RunningInstance.HEARTBEAT_TIMEOUT.toMillis();
+    boolean heartbeatLost = ageMs >= RunningInstance.HEARTBEAT_TIMEOUT.toMillis();
     List<Sees> sees = peerViews.stream().map(InstanceStatusService::item).toList();
-    return new ObserverStatus(name, false, false, lost, null, ageMs, sees);
+    return new ObserverStatus(name, false, false, heartbeatLost, null, ageMs, sees);
   }
 
   private static long ageMs(List<PeerView> peerViews) {

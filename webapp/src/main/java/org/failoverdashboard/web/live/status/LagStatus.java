@@ -41,11 +41,11 @@ public record LagStatus(
         analysis.blockers(),
         forecast.trend(),
         forecast.summary(),
-        millis(forecast.catchUp()),
-        millis(forecast.failoverDelay()));
+        toMillis(forecast.catchUp()),
+        toMillis(forecast.failoverDelay()));
   }
 
-  private static @Nullable Long millis(@Nullable Duration duration) {
+  private static @Nullable Long toMillis(@Nullable Duration duration) {
     return duration == null ? null : duration.toMillis();
   }
 }

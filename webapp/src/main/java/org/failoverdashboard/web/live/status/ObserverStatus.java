@@ -44,9 +44,9 @@ public record ObserverStatus(
 
     /** What is worth a message of its own: all but sentences and times. */
     public Sees essence() {
-      List<Unusable> withoutTimestamps =
+      List<Unusable> undatedNodes =
           unusable.stream().map(it -> new Unusable(it.node(), it.kind(), Instant.EPOCH)).toList();
-      return new Sees(cluster, term, diagnosis, "", withoutTimestamps);
+      return new Sees(cluster, term, diagnosis, "", undatedNodes);
     }
   }
 

@@ -77,22 +77,22 @@ public class PastDashboardStateService {
         cluster.name(),
         cluster.term(),
         cluster.primary(),
-        new ClusterStatus.Meaning(cluster.diagnosis(), evidence(cluster)),
+        new ClusterStatus.Meaning(cluster.diagnosis(), describeEvidence(cluster)),
         cluster.paused(),
         cluster.tags(),
         cluster.since(),
-        cluster.nodes().stream().map(PastDashboardStateService::status).toList(),
+        cluster.nodes().stream().map(PastDashboardStateService::toNodeStatus).toList(),
         null);
   }
 
-  private static String evidence(PastCluster cluster) {
+  private static String describeEvidence(PastCluster cluster) {
     return cluster.watched()
         ? cluster.evidence()
         : "not monitored at that time; last seen at %s: %s"
             .formatted(cluster.changedAt(), cluster.evidence());
   }
 
-  private static NodeStatus status(PastNode node) {
+  private static NodeStatus toNodeStatus(PastNode node) {
     SampledMetrics sampledMetrics = node.numbers();
     return new NodeStatus(
         node.id(),

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class ReadinessSummaries {
   /** A ready cluster is reassessed every five seconds, as on the cluster page. */
-  private final RoundRobinBatcher batches = new RoundRobinBatcher(5);
+  private final RoundRobinBatcher batcher = new RoundRobinBatcher(5);
 
   private final Map<ClusterId, ClusterStatus.Ready> summaries = new ConcurrentHashMap<>();
 
@@ -38,7 +38,7 @@ public class ReadinessSummaries {
    */
   public List<ClusterView> due(List<ClusterView> views) {
     summaries.keySet().retainAll(views.stream().map(ClusterView::id).collect(Collectors.toSet()));
-    Set<ClusterId> batch = Set.copyOf(batches.next(summaries.keySet()));
+    Set<ClusterId> batch = Set.copyOf(batcher.next(summaries.keySet()));
     return views.stream()
         .filter(view -> view.diagnosis().kind().acceptsWrites())
         .filter(view -> batch.contains(view.id()) || !wasReady(view.id()))

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class DashboardStateTest {
   @Test
-  void openIncidentIsKeptDespiteNewerOnes() {
+  void historyLimitKeepsOpenIncidentDespiteNewerIncidents() {
     Incident newest = incident(5, Instant.EPOCH);
     Incident second = incident(4, Instant.EPOCH);
     Incident blocked = incident(2, null);

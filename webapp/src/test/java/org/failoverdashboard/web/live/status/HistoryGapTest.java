@@ -14,7 +14,7 @@ class HistoryGapTest {
   private final HistoryGap gap = new HistoryGap();
 
   @Test
-  void reportsNoGapWithoutLoss() {
+  void reportsNoGapWhenNoHistoryWasLost() {
     assertThat(gap.update(0, 0, NOW)).isEmpty();
   }
 

@@ -46,7 +46,7 @@ class SessionBeans {
     return new StoredSessionService(
         store,
         () -> database.status().state() == ControlDatabase.State.READY,
-        refreshKey(secretKey),
+        refreshTokenKey(secretKey),
         previous.filter(text -> !text.isBlank()).map(text -> deriveKey(decodeKey(text))),
         new SecureRandom(),
         events::fire,
@@ -66,7 +66,7 @@ class SessionBeans {
     sessions.refresh();
   }
 
-  private static SecretKey refreshKey(Optional<String> secretKey) {
+  private static SecretKey refreshTokenKey(Optional<String> secretKey) {
     byte[] secret = new byte[KEY_BYTES];
     if (secretKey.isPresent()) {
       secret = decodeKey(secretKey.get());

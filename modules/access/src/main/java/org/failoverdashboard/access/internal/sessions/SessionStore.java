@@ -87,7 +87,7 @@ public class SessionStore implements SessionRepository {
         .createQuery(
             "update SessionEntity s set s.usedAt = :now"
                 + " where s.endedAt is null and s.id in :sessions")
-        .setParameter("now", now())
+        .setParameter("now", databaseTime())
         .setParameter("sessions", sessions)
         .executeUpdate();
   }
@@ -103,7 +103,7 @@ public class SessionStore implements SessionRepository {
         entityManager.find(SessionEntity.class, token.session(), LockModeType.PESSIMISTIC_WRITE);
     entityManager.refresh(session);
     entityManager.refresh(token);
-    Instant now = now();
+    Instant now = databaseTime();
     Session storedSession = session.toSession();
     Instant expiresAt = idle.ends(session.usedAt(), storedSession.ends());
     RefreshTokenUse tokenUse =
@@ -121,19 +121,19 @@ public class SessionStore implements SessionRepository {
   }
 
   /** Returns the database's current time, not the transaction's start time. */
-  private Instant now() {
-    Object millis =
+  private Instant databaseTime() {
+    Object epochMillis =
         entityManager
             .createNativeQuery(
                 "select cast(extract(epoch from clock_timestamp()) * 1000 as bigint)")
             .getSingleResult();
-    return Instant.ofEpochMilli(((Number) millis).longValue());
+    return Instant.ofEpochMilli(((Number) epochMillis).longValue());
   }
 
   /** Ids grow with time. */
   @Override
   public List<OwnSession> listActive(Identity identity, @Nullable UUID before, int limit) {
-    Instant now = now();
+    Instant now = databaseTime();
     return entityManager
         .createQuery(
             "select s from SessionEntity s where s.person = :person and s.stamp = :stamp"
@@ -159,7 +159,7 @@ public class SessionStore implements SessionRepository {
     if (entity == null || !entity.belongsTo(identity) || entity.endedAt() != null) {
       return false;
     }
-    entity.end(now());
+    entity.end(databaseTime());
     events.record(
         "access.session.revoked",
         identity.actor(),
@@ -176,7 +176,7 @@ public class SessionStore implements SessionRepository {
 
   @Override
   public void endIdle() {
-    Instant now = now();
+    Instant now = databaseTime();
     entityManager
         .createQuery(
             "update SessionEntity s set s.endedAt = :now"

@@ -22,7 +22,7 @@ import org.failoverdashboard.common.secrets.SecretCipher;
  */
 @Dependent
 final class SigningKeyCipher {
-  private static final String ALGORITHM = "EC";
+  private static final String KEY_ALGORITHM = "EC";
   private static final String CURVE = "secp256r1";
 
   private final SecretCipher secretCipher;
@@ -34,7 +34,7 @@ final class SigningKeyCipher {
 
   static KeyPair generateKeyPair() {
     try {
-      KeyPairGenerator generator = KeyPairGenerator.getInstance(ALGORITHM);
+      KeyPairGenerator generator = KeyPairGenerator.getInstance(KEY_ALGORITHM);
       generator.initialize(new ECGenParameterSpec(CURVE));
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
@@ -70,7 +70,7 @@ final class SigningKeyCipher {
     Base64.Decoder base64 = Base64.getDecoder();
     int dotIndex = text.indexOf('.');
     try {
-      KeyFactory factory = KeyFactory.getInstance(ALGORITHM);
+      KeyFactory factory = KeyFactory.getInstance(KEY_ALGORITHM);
       return new KeyPair(
           factory.generatePublic(
               new X509EncodedKeySpec(base64.decode(text.substring(dotIndex + 1)))),

@@ -42,9 +42,9 @@ public final class StoredSessionService implements SessionService {
   private static final Duration REJECTED_TOKEN_TTL = Duration.ofHours(1);
 
   private final SessionRepository repository;
-  private final BooleanSupplier reachable;
+  private final BooleanSupplier databaseReachable;
   private final SecretKey key;
-  private final Optional<SecretKey> previous;
+  private final Optional<SecretKey> oldKey;
   private final SecureRandom random;
   private final Consumer<DomainEvent> events;
   private final IdGenerator idGenerator;
@@ -62,24 +62,23 @@ public final class StoredSessionService implements SessionService {
   private Instant lastReadAt = Instant.EPOCH;
 
   /**
-   * @param reachable whether the control database was available at the last check
+   * @param databaseReachable whether the control database was available at the last check
    * @param key derives refresh tokens; the same on all instances
-   * @param previous also accepted during a secret key rotation, while other instances may be using
-   *     it
+   * @param oldKey also accepted during a secret key rotation, while other instances may be using it
    */
   StoredSessionService(
       SessionRepository repository,
-      BooleanSupplier reachable,
+      BooleanSupplier databaseReachable,
       SecretKey key,
-      Optional<SecretKey> previous,
+      Optional<SecretKey> oldKey,
       SecureRandom random,
       Consumer<DomainEvent> events,
       IdGenerator idGenerator,
       Time time) {
     this.repository = repository;
-    this.reachable = reachable;
+    this.databaseReachable = databaseReachable;
     this.key = key;
-    this.previous = previous;
+    this.oldKey = oldKey;
     this.random = random;
     this.events = events;
     this.idGenerator = idGenerator;
@@ -97,10 +96,10 @@ public final class StoredSessionService implements SessionService {
   @Override
   public SessionRenewal.Renewed begin(Identity identity, SessionClient client) {
     NewSession newSession = createSession(identity, MAX_LIFETIME, client);
-    RefreshToken first = RefreshToken.first(random, key);
+    RefreshToken firstToken = RefreshToken.first(random, key);
     queryRepository(
-        "Cannot store a new session", () -> repository.begin(newSession, first.hash(), null));
-    return new SessionRenewal.Renewed(newSession.session(), first.text());
+        "Cannot store a new session", () -> repository.begin(newSession, firstToken.hash(), null));
+    return new SessionRenewal.Renewed(newSession.session(), firstToken.text());
   }
 
   @Override
@@ -112,10 +111,10 @@ public final class StoredSessionService implements SessionService {
     NewSession newSession =
         createSession(
             identity, lifetime.compareTo(MAX_LIFETIME) < 0 ? lifetime : MAX_LIFETIME, client);
-    RefreshToken first = RefreshToken.first(random, key);
+    RefreshToken firstToken = RefreshToken.first(random, key);
     requireDatabase();
-    repository.begin(newSession, first.hash(), oidcSession);
-    return new SessionRenewal.Renewed(newSession.session(), first.text());
+    repository.begin(newSession, firstToken.hash(), oidcSession);
+    return new SessionRenewal.Renewed(newSession.session(), firstToken.text());
   }
 
   private NewSession createSession(Identity identity, Duration lifetime, SessionClient client) {
@@ -143,7 +142,7 @@ public final class StoredSessionService implements SessionService {
   }
 
   private void requireDatabase() {
-    if (!reachable.getAsBoolean()) {
+    if (!databaseReachable.getAsBoolean()) {
       throw new ControlDatabaseException("The control database is unavailable");
     }
   }
@@ -152,13 +151,12 @@ public final class StoredSessionService implements SessionService {
   public SessionRenewal renew(String refreshToken, SessionClient client) {
     Optional<RefreshToken> presentedToken =
         RefreshToken.parse(refreshToken, key)
-            .or(() ->
-                previous.flatMap(previousKey -> RefreshToken.parse(refreshToken, previousKey)));
+            .or(() -> oldKey.flatMap(previousKey -> RefreshToken.parse(refreshToken, previousKey)));
     if (presentedToken.isEmpty()
         || rejectedTokens.getIfPresent(presentedToken.get().hash()) != null) {
       return new SessionRenewal.Refused();
     }
-    return reachable.getAsBoolean()
+    return databaseReachable.getAsBoolean()
         ? useToken(presentedToken.get(), client)
         : new SessionRenewal.DatabaseUnavailable();
   }
@@ -201,7 +199,7 @@ public final class StoredSessionService implements SessionService {
 
   /** During a key rotation, the instance that handled the first use may have used the other key. */
   private RefreshToken resolveNextToken(RefreshToken presentedToken, RefreshToken next) {
-    return previous
+    return oldKey
         .filter(other -> !repository.wasIssued(next.hash()))
         .map(presentedToken::next)
         .orElse(next);
@@ -245,14 +243,14 @@ public final class StoredSessionService implements SessionService {
   public synchronized void refresh() {
     Instant from = lastReadAt.equals(Instant.EPOCH) ? lastReadAt : lastReadAt.minus(POLL_OVERLAP);
     Instant now = time.now();
-    boolean succeeded =
+    boolean readSucceeded =
         queryRepository(
             "Cannot read revoked sessions",
             () ->
                 repository
                     .endedSince(from)
                     .forEach(id -> endedSessions.asMap().putIfAbsent(id, false)));
-    if (succeeded) {
+    if (readSucceeded) {
       lastReadAt = now;
       storeRevocations();
     }
@@ -280,7 +278,7 @@ public final class StoredSessionService implements SessionService {
   }
 
   private boolean queryRepository(String failureMessage, Runnable query) {
-    if (!reachable.getAsBoolean()) {
+    if (!databaseReachable.getAsBoolean()) {
       return false;
     }
     try {

@@ -38,7 +38,7 @@ class SharedSigningKeysTest {
   }
 
   @Test
-  void nextKeyIsSharedBeforeItSigns() {
+  void nextSigningKeyIsSharedBeforeFirstUse() {
     firstInstance.refresh();
     TokenSigningKey first = firstInstance.signer();
     time.pass(ONE_DAY.minus(Duration.ofMinutes(5)));

@@ -129,7 +129,7 @@ class StoredOwnSessionServiceTest {
   }
 
   @Test
-  void failsWhileControlDatabaseIsDown() {
+  void sessionOperationsFailWhileControlDatabaseIsDown() {
     UUID id = sessions.begin(JANE, OFFICE_CLIENT).session().id();
     reachable = false;
 

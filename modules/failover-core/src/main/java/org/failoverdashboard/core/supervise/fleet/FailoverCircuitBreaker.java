@@ -60,7 +60,7 @@ public final class FailoverCircuitBreaker {
   @Nullable MassFailure evaluate(List<ClusterObserved> clusters) {
     Optional<MassFailure> massFailure =
         massFailures.update(outageDetector(clusters), time.nanoTime());
-    emitChange(massFailure);
+    emitTripChange(massFailure);
     return massFailure.orElse(null);
   }
 
@@ -107,16 +107,16 @@ public final class FailoverCircuitBreaker {
   public boolean reset() {
     boolean released = massFailures.release();
     if (released) {
-      resetReported();
+      resetTripReported();
     }
     return released;
   }
 
-  private synchronized void resetReported() {
+  private synchronized void resetTripReported() {
     tripReported = false;
   }
 
-  private synchronized void emitChange(Optional<MassFailure> massFailure) {
+  private synchronized void emitTripChange(Optional<MassFailure> massFailure) {
     if (massFailure.isEmpty() && tripReported) {
       tripReported = false;
       String reason =

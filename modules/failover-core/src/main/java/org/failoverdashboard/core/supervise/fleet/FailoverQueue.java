@@ -34,46 +34,46 @@ public final class FailoverQueue {
    */
   private record Waiting(Cluster cluster, long untilNanos) {}
 
-  private final Map<ClusterId, Long> startNanos = new HashMap<>();
+  private final Map<ClusterId, Long> startNanosByCluster = new HashMap<>();
   private final Map<ClusterId, Waiting> waiting = new HashMap<>();
 
   /** Takes a slot and returns zero, or returns how long to wait before the next attempt. */
   public synchronized Duration tryAdmit(
       Cluster cluster, List<ClusterObserved> clusters, long nowNanos) {
-    startNanos
+    startNanosByCluster
         .values()
         .removeIf(admittedNanos -> nowNanos - admittedNanos > SLOT_TIMEOUT.toNanos());
     waiting.values().removeIf(other -> nowNanos - other.untilNanos() > SLOT_TIMEOUT.toNanos());
-    if (startNanos.containsKey(cluster.id())) {
+    if (startNanosByCluster.containsKey(cluster.id())) {
       return Duration.ZERO;
     }
-    long before = startNanos.size() + countAhead(cluster, clusters, nowNanos);
-    if (before >= MAX_CONCURRENT) {
-      Duration delay = MIN_BATCH_DURATION.multipliedBy(before / MAX_CONCURRENT);
-      waiting.put(cluster.id(), new Waiting(cluster, nowNanos + delay.toNanos()));
-      return delay;
+    long aheadCount = startNanosByCluster.size() + countClustersAhead(cluster, clusters, nowNanos);
+    if (aheadCount >= MAX_CONCURRENT) {
+      Duration queueDelay = MIN_BATCH_DURATION.multipliedBy(aheadCount / MAX_CONCURRENT);
+      waiting.put(cluster.id(), new Waiting(cluster, nowNanos + queueDelay.toNanos()));
+      return queueDelay;
     }
     waiting.remove(cluster.id());
-    startNanos.put(cluster.id(), nowNanos);
+    startNanosByCluster.put(cluster.id(), nowNanos);
     return Duration.ZERO;
   }
 
   /** Frees the cluster's slot. */
   synchronized void releaseSlot(ClusterId cluster) {
-    startNanos.remove(cluster);
+    startNanosByCluster.remove(cluster);
   }
 
   /** Counts the clusters that are ahead in the queue. */
-  private long countAhead(Cluster cluster, List<ClusterObserved> clusters, long nowNanos) {
-    Stream<Cluster> expected =
+  private long countClustersAhead(Cluster cluster, List<ClusterObserved> clusters, long nowNanos) {
+    Stream<Cluster> expectedClusters =
         clusters.stream()
             .filter(observed -> observed.diagnosis().kind().primaryLost())
             .filter(observed -> wasLostRecently(observed, nowNanos))
             .map(observed -> observed.observations().cluster());
-    return Stream.concat(waiting.values().stream().map(Waiting::cluster), expected)
+    return Stream.concat(waiting.values().stream().map(Waiting::cluster), expectedClusters)
         .filter(other -> Cluster.BY_IMPORTANCE.compare(other, cluster) < 0)
         .map(Cluster::id)
-        .filter(other -> !startNanos.containsKey(other))
+        .filter(other -> !startNanosByCluster.containsKey(other))
         .distinct()
         .count();
   }

@@ -47,7 +47,7 @@ final class FleetViewCache {
   private final MonitoringService monitoring;
   private final FailoverCircuitBreaker breaker;
   private final Time time;
-  private volatile @Nullable CachedFleetView last;
+  private volatile @Nullable CachedFleetView cachedView;
 
   FleetViewCache(MonitoringService monitoring, FailoverCircuitBreaker breaker, Time time) {
     this.monitoring = monitoring;
@@ -57,7 +57,7 @@ final class FleetViewCache {
 
   /** Returns the cached view with the current circuit breaker state. */
   CachedFleetView cachedView() {
-    CachedFleetView cachedFleetView = last;
+    CachedFleetView cachedFleetView = cachedView;
     return cachedFleetView != null && time.nanoTime() - cachedFleetView.untilNanos() < 0
         ? cachedFleetView.withMassFailure(breaker.massFailure().orElse(null))
         : refreshView();
@@ -79,7 +79,7 @@ final class FleetViewCache {
             suspectedCount,
             new ConcurrentHashMap<>(),
             time.nanoTime() + ttlNanos);
-    last = cachedFleetView;
+    cachedView = cachedFleetView;
     return cachedFleetView;
   }
 }

@@ -43,7 +43,7 @@ public final class PendingWorkDispatcher {
   public void read(WorkReceiver receiver) throws FailoverLogException {
     failoverRepository.timeSinceLastFailover().forEach(snapshotFactory::recordLastFailover);
     snapshotFactory.refreshSuspicions();
-    long token = leadership.token();
+    long leaseToken = leadership.token();
     // Copy first: a failover that is claimed during the read is missing from its result.
     Set<ClusterId> startedClusters = snapshotFactory.startedFailovers();
     if (!leadership.leading()) {
@@ -54,7 +54,7 @@ public final class PendingWorkDispatcher {
       return;
     }
     snapshotFactory.promoting(Map.of());
-    List<FailoverClaim> runningClaims = failoverRepository.running(token);
+    List<FailoverClaim> runningClaims = failoverRepository.running(leaseToken);
     removeEndedFailovers(
         startedClusters,
         runningClaims.stream().map(claim -> claim.electorate().cluster().id()).toList());

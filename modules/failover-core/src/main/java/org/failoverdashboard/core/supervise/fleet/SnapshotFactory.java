@@ -56,7 +56,7 @@ public final class SnapshotFactory {
   private final Map<ClusterId, Long> lastFailoverNanos = new ConcurrentHashMap<>();
   private final Map<ClusterId, NodeId> promotingNodes = new ConcurrentHashMap<>();
   private final Set<ClusterId> runningFailovers = ConcurrentHashMap.newKeySet();
-  private final Map<NodeId, NotFenced> notFenced = new ConcurrentHashMap<>();
+  private final Map<NodeId, NotFenced> fenceFailures = new ConcurrentHashMap<>();
   private final FailoverQueue failoverQueue = new FailoverQueue();
 
   /** Since when each is worked on. */
@@ -90,25 +90,25 @@ public final class SnapshotFactory {
 
   /** Notes a failed fencing attempt, so that other decisions proceed until the retry. */
   public void notFenced(NodeId node, String reason) {
-    NotFenced before = notFenced.get(node);
-    int failures = before == null ? 0 : before.failures();
-    long delayNanos = FENCE_BACKOFF.delay(failures + 1L).toNanos();
-    notFenced.put(node, new NotFenced(reason, failures + 1, time.nanoTime() + delayNanos));
+    NotFenced previousFailure = fenceFailures.get(node);
+    int failureCount = previousFailure == null ? 0 : previousFailure.failures();
+    long delayNanos = FENCE_BACKOFF.delay(failureCount + 1L).toNanos();
+    fenceFailures.put(node, new NotFenced(reason, failureCount + 1, time.nanoTime() + delayNanos));
   }
 
   public void fenced(NodeId node) {
-    notFenced.remove(node);
+    fenceFailures.remove(node);
   }
 
   private List<DecisionContext.Unfenced> unfencedNodes(Cluster cluster) {
-    if (notFenced.isEmpty()) {
+    if (fenceFailures.isEmpty()) {
       return List.of();
     }
     long now = time.nanoTime();
     return cluster.nodes().stream()
         .map(Node::id)
         .flatMap(node ->
-            Stream.ofNullable(notFenced.get(node))
+            Stream.ofNullable(fenceFailures.get(node))
                 .filter(failure -> now - failure.untilNanos() < 0)
                 .map(failure -> new DecisionContext.Unfenced(node, failure.why())))
         .toList();
@@ -186,9 +186,9 @@ public final class SnapshotFactory {
 
   /** Returns the nodes whose rejoin command started within this time. */
   public Set<NodeId> rejoiningSince(Duration age) {
-    long from = time.nanoTime() - age.toNanos();
+    long cutoffNanos = time.nanoTime() - age.toNanos();
     return rejoinStartNanos.entrySet().stream()
-        .filter(entry -> entry.getValue() - from > 0)
+        .filter(entry -> entry.getValue() - cutoffNanos > 0)
         .map(Map.Entry::getKey)
         .collect(toUnmodifiableSet());
   }
@@ -247,9 +247,9 @@ public final class SnapshotFactory {
 
   /** How many have to agree that the primary of this cluster is unusable. */
   public int observersRequired(ClusterObserved observed) {
-    int required = observed.observations().cluster().policy().observersRequired();
-    Integer voters = voterCount(observed, fleetViews::refreshView);
-    return voters == null ? required : Math.min(required, voters);
+    int requiredVotes = observed.observations().cluster().policy().observersRequired();
+    Integer voterCount = voterCount(observed, fleetViews::refreshView);
+    return voterCount == null ? requiredVotes : Math.min(requiredVotes, voterCount);
   }
 
   /**
@@ -272,13 +272,13 @@ public final class SnapshotFactory {
         || silentInstances.stream().noneMatch(it -> fleet.areLostTogether(region, it.region()))) {
       return null;
     }
-    long aliveElsewhere =
+    long aliveElsewhereCount =
         instances.stream()
             .filter(it -> !it.silent() && !region.equals(it.region()))
             .map(KnownInstance::name)
             .distinct()
             .count();
-    return (int) Math.max(1, aliveElsewhere);
+    return (int) Math.max(1, aliveElsewhereCount);
   }
 
   public DecisionSnapshot snapshot(ClusterObserved observed) {

@@ -28,7 +28,7 @@ final class VoteExchange {
   private final String instanceName;
   private final ControlDatabase database;
   private final Time time;
-  private final Map<ClusterId, Exchanged> last = new ConcurrentHashMap<>();
+  private final Map<ClusterId, Exchanged> lastExchanges = new ConcurrentHashMap<>();
   private volatile Set<ClusterId> suspectedByOthers = Set.of();
 
   VoteExchange(Voters voters, String instanceName, ControlDatabase database, Time time) {
@@ -60,21 +60,21 @@ final class VoteExchange {
       return exchangeVotes(cluster, primaryId, observed);
     }
     boolean voteNeeded = kind == Kind.PRIMARY_UNREACHABLE || suspectedByOthers.contains(cluster);
-    return voteNeeded ? exchangeIfStale(cluster, primaryId, observed) : localVotes(kind);
+    return voteNeeded ? exchangeVotesIfStale(cluster, primaryId, observed) : localVotes(kind);
   }
 
-  private List<InstanceVote> exchangeIfStale(
+  private List<InstanceVote> exchangeVotesIfStale(
       ClusterId cluster, NodeId primaryId, ClusterObserved observed) {
-    Exchanged before = last.get(cluster);
-    return before != null && isStillValid(before, primaryId, observed)
-        ? before.votes()
+    Exchanged lastExchange = lastExchanges.get(cluster);
+    return lastExchange != null && isStillValid(lastExchange, primaryId, observed)
+        ? lastExchange.votes()
         : exchangeVotes(cluster, primaryId, observed);
   }
 
-  private boolean isStillValid(Exchanged before, NodeId primaryId, ClusterObserved observed) {
-    return before.own() == observed.diagnosis().kind()
-        && before.about().equals(primaryId)
-        && time.nanoTime() - before.atNanos() < EXCHANGE_INTERVAL.toNanos();
+  private boolean isStillValid(Exchanged lastExchange, NodeId primaryId, ClusterObserved observed) {
+    return lastExchange.own() == observed.diagnosis().kind()
+        && lastExchange.about().equals(primaryId)
+        && time.nanoTime() - lastExchange.atNanos() < EXCHANGE_INTERVAL.toNanos();
   }
 
   private List<InstanceVote> exchangeVotes(
@@ -87,7 +87,7 @@ final class VoteExchange {
       database.reportUnavailable(logFailure.reason());
       votes = localVotes(kind);
     }
-    last.put(cluster, new Exchanged(votes, kind, primaryId, time.nanoTime()));
+    lastExchanges.put(cluster, new Exchanged(votes, kind, primaryId, time.nanoTime()));
     return votes;
   }
 

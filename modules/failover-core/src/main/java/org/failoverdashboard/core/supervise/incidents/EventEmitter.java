@@ -73,8 +73,8 @@ public final class EventEmitter {
       Actor actor,
       String reason,
       Map<String, Object> payload) {
-    String stream = DomainEvent.clusterStream(cluster);
-    return new DomainEvent(id, stream, type, time.now(), actor, null, reason, payload);
+    String streamName = DomainEvent.clusterStream(cluster);
+    return new DomainEvent(id, streamName, type, time.now(), actor, null, reason, payload);
   }
 
   /** Passes an event to the listeners. The event store ignores duplicates by id. */
@@ -114,7 +114,7 @@ public final class EventEmitter {
       @Nullable UUID incident,
       String reason,
       Map<String, Object> payload) {
-    String stream = DomainEvent.clusterStream(cluster);
-    publish(new DomainEvent(id, stream, type, occurredAt, actor, incident, reason, payload));
+    String streamName = DomainEvent.clusterStream(cluster);
+    publish(new DomainEvent(id, streamName, type, occurredAt, actor, incident, reason, payload));
   }
 }

@@ -31,13 +31,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OpenIncident {
   /** The incident kind for a primary that responds but does not complete writes. */
-  private static final String STALL = "STALL";
+  private static final String STALL_KIND = "STALL";
 
   private final UUID id;
   private final String cluster;
   private final String primary;
   private final String region;
-  private final OptionalLong sinceNanos;
+  private final OptionalLong startNanos;
   private OptionalLong outageSinceNanos;
   private final Actor instanceActor;
   private final EventEmitter emitter;
@@ -49,22 +49,22 @@ public final class OpenIncident {
   /**
    * @param primary the suspected node's name; empty if there is no primary
    * @param region its region; empty if already recorded
-   * @param sinceNanos when it became unusable; empty if this instance did not observe that
+   * @param startNanos when it became unusable; empty if this instance did not observe that
    */
   public OpenIncident(
       UUID id,
       String cluster,
       String primary,
       String region,
-      OptionalLong sinceNanos,
+      OptionalLong startNanos,
       Actor instanceActor,
       EventEmitter emitter) {
     this.id = id;
     this.cluster = cluster;
     this.primary = primary;
     this.region = region;
-    this.sinceNanos = sinceNanos;
-    this.outageSinceNanos = sinceNanos;
+    this.startNanos = startNanos;
+    this.outageSinceNanos = startNanos;
     this.instanceActor = instanceActor;
     this.emitter = emitter;
   }
@@ -75,8 +75,8 @@ public final class OpenIncident {
 
   /** Returns whether the incident has lasted this long. A resumed incident always has. */
   public boolean lasts(Duration minDuration) {
-    return sinceNanos.isEmpty()
-        || emitter.nanoTime() - sinceNanos.getAsLong() >= minDuration.toNanos();
+    return startNanos.isEmpty()
+        || emitter.nanoTime() - startNanos.getAsLong() >= minDuration.toNanos();
   }
 
   /**
@@ -84,7 +84,7 @@ public final class OpenIncident {
    * understate the outage, so readers then use the event times.
    */
   Map<String, Object> withElapsed(Map<String, Object> payload) {
-    return withElapsedField("elapsed_ms", sinceNanos, payload);
+    return withElapsedField("elapsed_ms", startNanos, payload);
   }
 
   /**
@@ -96,7 +96,7 @@ public final class OpenIncident {
 
   /** Sets the observed start of the outage. Ignored once it is recorded, and after a takeover. */
   public void outageBegan(OptionalLong nanos) {
-    if (sinceNanos.isPresent() && !reportedPhases.contains(IncidentPhase.QUIESCED)) {
+    if (startNanos.isPresent() && !reportedPhases.contains(IncidentPhase.QUIESCED)) {
       outageSinceNanos = OptionalLong.of(nanos.orElseGet(emitter::nanoTime));
     }
   }
@@ -107,9 +107,9 @@ public final class OpenIncident {
   }
 
   private Map<String, Object> withElapsedField(
-      String name, OptionalLong sinceNanos, Map<String, Object> payload) {
+      String name, OptionalLong startNanos, Map<String, Object> payload) {
     Map<String, Object> fullPayload = new HashMap<>(payload);
-    sinceNanos.ifPresent(nanos -> fullPayload.put(name, (emitter.nanoTime() - nanos) / 1e6));
+    startNanos.ifPresent(nanos -> fullPayload.put(name, (emitter.nanoTime() - nanos) / 1e6));
     return fullPayload;
   }
 
@@ -156,7 +156,7 @@ public final class OpenIncident {
     reportSuspected(
         diagnosis.evidence(),
         diagnosis.kind() == Kind.COMMITS_STALLED || diagnosis.kind() == Kind.WRITES_STALLED
-            ? Map.of("kind", STALL)
+            ? Map.of("kind", STALL_KIND)
             : Map.of());
   }
 
@@ -169,7 +169,7 @@ public final class OpenIncident {
           id,
           cluster,
           type(IncidentPhase.SUSPECTED),
-          emitter.toInstant(sinceNanos.orElseGet(emitter::nanoTime)),
+          emitter.toInstant(startNanos.orElseGet(emitter::nanoTime)),
           instanceActor,
           id,
           evidence,
@@ -196,11 +196,11 @@ public final class OpenIncident {
    * @param actionDelay the time until the automatic failover; empty if none will start
    */
   public void blocked(Decision decision, Optional<Duration> actionDelay) {
-    List<String> guards = decision.vetoes().stream().map(GuardVeto::guard).toList();
+    List<String> guardIds = decision.vetoes().stream().map(GuardVeto::guard).toList();
     Map<String, Object> payload = DecisionPayload.of(decision);
     actionDelay.ifPresent(time -> payload.put("acts_in_ms", time.toMillis()));
-    String key = decision.rule() + guards + actionDelay.isPresent();
-    reportBlocked(key, decision.rule(), decision.reason(), payload);
+    String newBlockerKey = decision.rule() + guardIds + actionDelay.isPresent();
+    reportBlocked(newBlockerKey, decision.rule(), decision.reason(), payload);
   }
 
   public void blocked(String rule, String reason, Map<String, Object> payload) {
@@ -325,7 +325,7 @@ public final class OpenIncident {
       }
       long end = emitter.nanoTime() - age.toNanos();
       Map<String, Object> payload = new HashMap<>(Map.of("node", node.name()));
-      incident.sinceNanos.ifPresent(start -> payload.put("elapsed_ms", (end - start) / 1e6));
+      incident.startNanos.ifPresent(start -> payload.put("elapsed_ms", (end - start) / 1e6));
       incident.outageSinceNanos.ifPresent(start -> payload.put("rto_ms", (end - start) / 1e6));
       String type = type(IncidentPhase.WRITABLE);
       String reason = node.name() + " acknowledges commits";

@@ -24,7 +24,7 @@ record CleanShutdown(SupervisorContext context, RejoinAction action, RejoinActio
   private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(10);
 
   /** The time for the command to reach the host. Writes are interrupted meanwhile. */
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration COMMAND_START_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration PROBE_TIMEOUT = Duration.ofMillis(400);
@@ -76,7 +76,7 @@ record CleanShutdown(SupervisorContext context, RejoinAction action, RejoinActio
         throw stopFailure(stopResult.cause());
       }
       Duration timeout =
-          currentState(request.node()).isPresent() ? START_TIMEOUT : SHUTDOWN_TIMEOUT;
+          currentState(request.node()).isPresent() ? COMMAND_START_TIMEOUT : SHUTDOWN_TIMEOUT;
       if (context.time().nanoTime() - startNanos >= timeout.toNanos()) {
         throw stopFailure("it was still running after " + UnitFormat.time(timeout));
       }

@@ -47,28 +47,28 @@ final class CloudNativePgSwitchoverSteps extends ClusterSwitchoverSteps {
   }
 
   private @Nullable Map<String, @Nullable Object> demotionPatch() throws InterruptedException {
-    ManagerStatus successor = managerStatus(standby);
+    ManagerStatus successorStatus = managerStatus(standby);
     ManagerStatus current = managerStatus(mainClusterId);
     ReplicaTopology from = current.topology();
-    ReplicaTopology to = successor.topology();
+    ReplicaTopology to = successorStatus.topology();
     if (from == null || to == null) {
       return null;
     }
     if (!from.isPrimary()) {
       return Map.of();
     }
-    return isChangeable(current) && isChangeable(successor) ? from.demotion(to.self()) : null;
+    return isChangeable(current) && isChangeable(successorStatus) ? from.demotion(to.self()) : null;
   }
 
   private boolean isReadyForPromotion() throws InterruptedException {
     reportOutage();
-    ManagerStatus successor = managerStatus(standby);
-    DemotionToken token = tokenFor(successor.topology());
+    ManagerStatus successorStatus = managerStatus(standby);
+    DemotionToken token = demotionTokenFor(successorStatus.topology());
     ClusterObservations observations = observations(standby);
     return token != null
-        && isChangeable(successor)
+        && isChangeable(successorStatus)
         && writableNode(mainClusterId) == null
-        && successor
+        && successorStatus
             .leader(observations.cluster())
             .flatMap(node -> observations.node(node.id()))
             .flatMap(NodeObservations::current)
@@ -82,7 +82,7 @@ final class CloudNativePgSwitchoverSteps extends ClusterSwitchoverSteps {
   }
 
   /** Returns null if the demotion has not finished, was reverted, or names another successor. */
-  private @Nullable DemotionToken tokenFor(@Nullable ReplicaTopology successor)
+  private @Nullable DemotionToken demotionTokenFor(@Nullable ReplicaTopology successor)
       throws InterruptedException {
     ReplicaTopology from = managerStatus(mainClusterId).topology();
     return from != null && successor != null && from.primary().equals(successor.self())
@@ -99,7 +99,7 @@ final class CloudNativePgSwitchoverSteps extends ClusterSwitchoverSteps {
     if (to.isPrimary()) {
       return Map.of();
     }
-    DemotionToken token = tokenFor(to);
+    DemotionToken token = demotionTokenFor(to);
     return token == null ? null : to.promotion(token);
   }
 

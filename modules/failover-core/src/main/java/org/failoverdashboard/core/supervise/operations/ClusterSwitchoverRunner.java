@@ -40,17 +40,17 @@ final class ClusterSwitchoverRunner {
 
   private final SupervisorContext supervisorContext;
   private final SnapshotFactory snapshotFactory;
-  private final SupervisedCluster state;
+  private final SupervisedCluster supervised;
   private final OperationRunner operationRunner;
 
   ClusterSwitchoverRunner(
       SupervisorContext supervisorContext,
       SnapshotFactory snapshotFactory,
-      SupervisedCluster state,
+      SupervisedCluster supervised,
       OperationRunner operationRunner) {
     this.supervisorContext = supervisorContext;
     this.snapshotFactory = snapshotFactory;
-    this.state = state;
+    this.supervised = supervised;
     this.operationRunner = operationRunner;
   }
 
@@ -58,14 +58,14 @@ final class ClusterSwitchoverRunner {
   void execute(PendingOperation operation, ClusterSwitchover switchover, ClusterObserved observed)
       throws InterruptedException {
     ClusterObserved standby = supervisorContext.monitors().cluster(switchover.to()).orElse(null);
-    if (standby == null || !allProbed(observed) || !allProbed(standby)) {
+    if (standby == null || !allNodesProbed(observed) || !allNodesProbed(standby)) {
       return; // The operation is retried until it expires.
     }
     long token = supervisorContext.leadership().token();
     Begun begun = switchover.begun();
     try {
       if (begun == null) {
-        begin(
+        beginSwitchover(
             operation,
             switchover,
             snapshotFactory.snapshot(observed),
@@ -86,7 +86,7 @@ final class ClusterSwitchoverRunner {
         Begun now =
             switchover.late() && begun.step() != Step.PROMOTED ? begun.atStep(Step.BACK) : begun;
         supervisorContext.records().intend(operation, now, token);
-        OpenIncident open = state.resumeIncident(begun.incident(), formerLeader.node().name());
+        OpenIncident open = supervised.resumeIncident(begun.incident(), formerLeader.node().name());
         createSteps(operation, switchover.to(), now, open, token).runSteps();
       }
     } catch (FailoverLogException error) {
@@ -95,11 +95,11 @@ final class ClusterSwitchoverRunner {
     }
   }
 
-  private static boolean allProbed(ClusterObserved observed) {
+  private static boolean allNodesProbed(ClusterObserved observed) {
     return observed.observations().nodes().stream().allMatch(node -> node.latest() != null);
   }
 
-  private void begin(
+  private void beginSwitchover(
       PendingOperation operation,
       ClusterSwitchover switchover,
       DecisionSnapshot snapshot,
@@ -123,9 +123,9 @@ final class ClusterSwitchoverRunner {
       Begun begun = new Begun(Step.AIMED, supervisorContext.emitter().newId(), leader.id(), before);
       supervisorContext.records().intend(operation, begun, token);
       OpenIncident open =
-          state.openRequestedIncident(operation, decision, begun.incident(), mainCluster);
+          supervised.openRequestedIncident(operation, decision, begun.incident(), mainCluster);
       // Lets a later leader instance close the incident.
-      state.store(open);
+      supervised.store(open);
       createSteps(operation, switchover.to(), begun, open, token).runSteps();
     }
   }
@@ -138,8 +138,8 @@ final class ClusterSwitchoverRunner {
       long token) {
     var start = new ClusterSwitchoverSteps.Start(operation, standby, progress, open, token);
     return switch (supervisorContext.managers().manager(operation.cluster())) {
-      case PATRONI -> new PatroniSwitchoverSteps(supervisorContext, state, start);
-      case CLOUDNATIVEPG -> new CloudNativePgSwitchoverSteps(supervisorContext, state, start);
+      case PATRONI -> new PatroniSwitchoverSteps(supervisorContext, supervised, start);
+      case CLOUDNATIVEPG -> new CloudNativePgSwitchoverSteps(supervisorContext, supervised, start);
     };
   }
 }

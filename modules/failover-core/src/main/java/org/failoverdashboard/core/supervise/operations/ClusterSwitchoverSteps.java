@@ -57,34 +57,34 @@ abstract class ClusterSwitchoverSteps {
   /** The step that is being executed. */
   Begun progress;
 
-  private final SupervisedCluster state;
+  private final SupervisedCluster supervised;
   private final OpenIncident open;
-  private final SwitchoverListener report;
-  private final long token;
+  private final SwitchoverListener listener;
+  private final long leaseToken;
   private final Duration pollInterval;
 
   /** The operation with its recorded step. */
   private PendingOperation operation;
 
   /** A remark with the manager's error if it did not accept the last change. */
-  private String rejection = "";
+  private String rejectionReason = "";
 
   private String abandonReason = "the switchover was abandoned";
 
   ClusterSwitchoverSteps(
-      SupervisorContext context, SupervisedCluster state, Start start, Duration pollInterval) {
+      SupervisorContext context, SupervisedCluster supervised, Start start, Duration pollInterval) {
     this.supervisorContext = context;
-    this.state = state;
+    this.supervised = supervised;
     this.pollInterval = pollInterval;
     this.progress = start.at();
     this.operation = start.ordered().atStep(progress);
     this.mainClusterId = operation.cluster();
     this.standby = start.standby();
     this.open = start.open();
-    this.token = start.token();
+    this.leaseToken = start.token();
     Cluster cluster =
         context.monitors().cluster(mainClusterId).orElseThrow().observations().cluster();
-    this.report = open.report(cluster.name(), cluster.term());
+    this.listener = open.report(cluster.name(), cluster.term());
   }
 
   /** Executes AIMED and chooses the next step. */
@@ -120,7 +120,7 @@ abstract class ClusterSwitchoverSteps {
       demote();
     }
     if (progress.step() == Step.PROMOTED) {
-      promote();
+      promoteStandbyCluster();
     } else {
       rollBack();
     }
@@ -140,7 +140,7 @@ abstract class ClusterSwitchoverSteps {
                     observations(standby).cluster().name(),
                     failureMessage,
                     limit.toSeconds(),
-                    rejection);
+                    rejectionReason);
   }
 
   ClusterObservations observations(ClusterId cluster) {
@@ -152,12 +152,12 @@ abstract class ClusterSwitchoverSteps {
     return new Side(observations(mainClusterId), status);
   }
 
-  private void promote() throws FailoverLogException, InterruptedException {
+  private void promoteStandbyCluster() throws FailoverLogException, InterruptedException {
     Node writer = makeWritable(standby, this::promotion, mainClusterId);
     if (writer == null) {
       return;
     }
-    supervisorContext.records().withdrawPrimary(mainClusterId, token);
+    supervisorContext.records().withdrawPrimary(mainClusterId, leaseToken);
     open.phase(
         IncidentPhase.WRITABLE,
         supervisorContext.observer(),
@@ -168,10 +168,10 @@ abstract class ClusterSwitchoverSteps {
     Node formerLeader = formerMain.node(progress.leader()).orElseThrow();
     boolean streaming =
         applyAndAwait(SETTLE_TIMEOUT, mainClusterId, Map.of(), () -> followsNewPrimary(writer));
-    report.streamingAgain(
+    listener.streamingAgain(
         streaming ? List.of(formerLeader) : List.of(),
         streaming ? List.of() : List.of(formerLeader));
-    state.completed();
+    supervised.completed();
     recordResult(
         DecisionOutcome.SWITCH_OVER,
         "%s is the main cluster, and %s accepts writes%s%s"
@@ -204,8 +204,8 @@ abstract class ClusterSwitchoverSteps {
     if (writer != null) {
       String cleanupNote = cleanUpAfterRollback();
       open.outageBegan(OptionalLong.empty());
-      report.released(writer, abandonReason);
-      state.completed();
+      listener.released(writer, abandonReason);
+      supervised.completed();
       recordResult(
           DecisionOutcome.NOTHING,
           "%s; %s accepts writes as before%s".formatted(abandonReason, writer.name(), cleanupNote));
@@ -248,10 +248,10 @@ abstract class ClusterSwitchoverSteps {
     }
     String reason =
         otherWriter == null
-            ? observations(cluster).cluster().name() + " does not accept writes" + rejection
+            ? observations(cluster).cluster().name() + " does not accept writes" + rejectionReason
             : otherWriter.name() + " unexpectedly accepts writes";
-    state.blocked(open, ClusterSwitchoverRules.RULE, reason);
-    state.store(open);
+    supervised.blocked(open, ClusterSwitchoverRules.RULE, reason);
+    supervised.store(open);
     recordResult(
         DecisionOutcome.NOTHING,
         reason + "; check which node is the primary, and " + roleSetting());
@@ -261,35 +261,35 @@ abstract class ClusterSwitchoverSteps {
   /**
    * Sends the change until the manager accepts it, then waits for the condition.
    *
-   * @param config empty to wait only
+   * @param configPatch empty to wait only
    */
   boolean applyAndAwait(
-      Duration limit, ClusterId cluster, Map<String, @Nullable Object> config, Reached reached)
+      Duration limit, ClusterId cluster, Map<String, @Nullable Object> configPatch, Reached reached)
       throws FailoverLogException, InterruptedException {
-    return applyAndAwait(limit, cluster, config.isEmpty() ? null : () -> config, reached);
+    return applyAndAwait(limit, cluster, configPatch.isEmpty() ? null : () -> configPatch, reached);
   }
 
   boolean applyAndAwait(Duration limit, ClusterId cluster, @Nullable Change change, Reached reached)
       throws FailoverLogException, InterruptedException {
     long startNanos = supervisorContext.nanoTime();
-    long next = startNanos;
-    boolean accepted = change == null;
+    long nextRequestNanos = startNanos;
+    boolean changeAccepted = change == null;
     for (long now = startNanos;
         now - startNanos < limit.toNanos();
         now = supervisorContext.nanoTime()) {
       if (!supervisorContext.leadership().leading()
-          || supervisorContext.leadership().token() != token) {
+          || supervisorContext.leadership().token() != leaseToken) {
         throw new FailoverLogException(
             FailoverLogException.Kind.NOT_LEADING, "this instance is no longer the leader");
       }
-      if (!accepted && isOverruled()) {
+      if (!changeAccepted && isOverruled()) {
         return false;
       }
-      if (!accepted && change != null && now - next >= 0) {
-        accepted = send(cluster, change);
-        next = now + REQUEST_INTERVAL.toNanos();
+      if (!changeAccepted && change != null && now - nextRequestNanos >= 0) {
+        changeAccepted = sendChange(cluster, change);
+        nextRequestNanos = now + REQUEST_INTERVAL.toNanos();
       }
-      if (accepted && reached.now()) {
+      if (changeAccepted && reached.now()) {
         return true;
       }
       supervisorContext.time().sleep(pollInterval);
@@ -298,23 +298,23 @@ abstract class ClusterSwitchoverSteps {
   }
 
   /** Records the intent and sends the change, unless the intent has become stale. */
-  private boolean send(ClusterId cluster, Change change)
+  private boolean sendChange(ClusterId cluster, Change change)
       throws FailoverLogException, InterruptedException {
     Cluster targetCluster = observations(cluster).cluster();
     Node leader =
         supervisorContext.managers().status(targetCluster).leader(targetCluster).orElse(null);
-    Map<String, @Nullable Object> config = change.patch();
-    if (config == null || config.isEmpty()) {
-      return config != null;
+    Map<String, @Nullable Object> configPatch = change.patch();
+    if (configPatch == null || configPatch.isEmpty()) {
+      return configPatch != null;
     }
     long before = supervisorContext.nanoTime();
-    supervisorContext.records().intend(operation, progress, token);
+    supervisorContext.records().intend(operation, progress, leaseToken);
     operation = operation.atStep(progress);
     if (supervisorContext.nanoTime() - before >= supervisorContext.timeouts().intent().toNanos()) {
       return false;
     }
-    var response = supervisorContext.managers().patchConfig(targetCluster, leader, config);
-    rejection =
+    var response = supervisorContext.managers().patchConfig(targetCluster, leader, configPatch);
+    rejectionReason =
         response.done()
             ? ""
             : " (a request for %s failed: %s)".formatted(targetCluster.name(), response.words());
@@ -324,7 +324,7 @@ abstract class ClusterSwitchoverSteps {
   private void recordResult(DecisionOutcome outcome, String message) throws FailoverLogException {
     supervisorContext
         .records()
-        .recordResult(operation, ClusterSwitchoverRules.result(outcome, message), token);
+        .recordResult(operation, ClusterSwitchoverRules.result(outcome, message), leaseToken);
   }
 
   ManagerStatus managerStatus(ClusterId cluster) throws InterruptedException {

@@ -85,7 +85,7 @@ public final class ForwardedOperationRunner {
    * promotion of the standby cluster.
    */
   public void withdraw(ClusterObservations observations, long token) {
-    HostPort from =
+    HostPort senderAddress =
         observations
             .primary()
             .flatMap(NodeObservations::current)
@@ -94,7 +94,7 @@ public final class ForwardedOperationRunner {
             .filter(ServerState.Receiver::streaming)
             .map(ServerState.Receiver::from)
             .orElse(null);
-    if (from == null
+    if (senderAddress == null
         || !supervisorContext.leadership().leading()
         || !supervisorContext.managers().manages(observations.cluster().id())) {
       return;
@@ -106,7 +106,7 @@ public final class ForwardedOperationRunner {
             .flatMap(other -> other.nodes().stream())
             .anyMatch(node ->
                 node.acceptsWrites()
-                    && (node.node().replicationAddress().equals(from)
+                    && (node.node().replicationAddress().equals(senderAddress)
                         || followsThroughService(observations, node)));
     if (hasFollower) {
       try {
@@ -171,7 +171,7 @@ public final class ForwardedOperationRunner {
           .begin(
               cluster.nodes().subList(0, 1),
               node -> {
-                pendingResponse.set(send(cluster, decision, status, begun));
+                pendingResponse.set(sendRequest(cluster, decision, status, begun));
                 return node;
               });
       recordResult(
@@ -223,18 +223,18 @@ public final class ForwardedOperationRunner {
       supervisorContext.records().handToPatroni(operation, open.id(), token);
       return new Begun(open, before);
     }
-    var incident = supervisorContext.emitter().newId();
+    var incidentId = supervisorContext.emitter().newId();
     long before = supervisorContext.nanoTime();
-    supervisorContext.records().handToPatroni(operation, incident, token);
+    supervisorContext.records().handToPatroni(operation, incidentId, token);
     Cluster cluster = snapshot.cluster();
-    return new Begun(state.openRequestedIncident(operation, decision, incident, cluster), before);
+    return new Begun(state.openRequestedIncident(operation, decision, incidentId, cluster), before);
   }
 
   /**
    * Sends the request unless its intent is stale: the operation may have expired, or the cluster
    * may be paused. Always returns a result.
    */
-  private ManagerResponse send(
+  private ManagerResponse sendRequest(
       Cluster cluster, Decision decision, ManagerStatus status, Begun begun)
       throws InterruptedException {
     if (supervisorContext.nanoTime() - begun.nanos()
@@ -293,9 +293,9 @@ public final class ForwardedOperationRunner {
     private final OpenIncident open;
     private final SwitchoverListener report;
     private final long token;
-    private boolean adopted;
+    private boolean primaryAdopted;
     private @Nullable Node newPrimary;
-    private boolean settled;
+    private boolean allStandbysStreaming;
 
     /** The standbys last seen streaming from the new primary. */
     private List<Node> followers = List.of();
@@ -320,16 +320,16 @@ public final class ForwardedOperationRunner {
      * @param to null for any node
      */
     boolean succeeded(ManagerResponse response, @Nullable NodeId to) {
-      Node next = newPrimary;
-      return next == null
+      Node promotedNode = newPrimary;
+      return promotedNode == null
           ? response.done()
-          : response.begun() && (to == null || to.equals(next.id()));
+          : response.begun() && (to == null || to.equals(promotedNode.id()));
     }
 
     String observedResult() {
-      Node next = newPrimary;
-      return next != null
-          ? next.name() + " now accepts writes"
+      Node promotedNode = newPrimary;
+      return promotedNode != null
+          ? promotedNode.name() + " now accepts writes"
           : "no new primary was seen within %d s; the request may still take effect, so check the cluster before you repeat it"
               .formatted(MAX_DURATION.toSeconds());
     }
@@ -339,7 +339,7 @@ public final class ForwardedOperationRunner {
       long startNanos = supervisorContext.nanoTime();
       long respondedNanos = 0;
       while (true) {
-        state.observed().ifPresent(this::update);
+        state.observed().ifPresent(this::updateProgress);
         ManagerResponse response = pendingResponse.get();
         long now = supervisorContext.nanoTime();
         if (now - startNanos > MAX_DURATION.toNanos()) {
@@ -349,7 +349,7 @@ public final class ForwardedOperationRunner {
         }
         if (response != null && (!response.pending() || newPrimary != null)) {
           respondedNanos = respondedNanos == 0 ? now : respondedNanos;
-          boolean finished = settled || (!response.done() && newPrimary == null);
+          boolean finished = allStandbysStreaming || (!response.done() && newPrimary == null);
           if (finished || now - respondedNanos > SETTLE_TIMEOUT.toNanos()) {
             return response;
           }
@@ -358,17 +358,17 @@ public final class ForwardedOperationRunner {
       }
     }
 
-    private void update(ClusterObserved now) {
+    private void updateProgress(ClusterObserved now) {
       ClusterObservations observations = now.observations();
-      NodeObservations before =
+      NodeObservations formerPrimaryObservations =
           formerPrimary == null ? null : observations.node(formerPrimary).orElse(null);
-      if (before != null && !before.acceptsWrites()) {
-        open.outageBegan(before.unusableSince());
+      if (formerPrimaryObservations != null && !formerPrimaryObservations.acceptsWrites()) {
+        open.outageBegan(formerPrimaryObservations.unusableSince());
         open.phase(
             IncidentPhase.QUIESCED,
             supervisorContext.observer(),
-            before.node().name() + " no longer accepts writes",
-            Map.of("node", before.node().name()));
+            formerPrimaryObservations.node().name() + " no longer accepts writes",
+            Map.of("node", formerPrimaryObservations.node().name()));
       }
       observations.nodes().stream()
           .filter(node -> !node.node().id().equals(formerPrimary) && node.acceptsWrites())
@@ -387,16 +387,16 @@ public final class ForwardedOperationRunner {
           supervisorContext.observer(),
           node.name() + " accepts writes",
           open.withOutage("rto_ms", Map.of("node", node.name())));
-      if (!adopted) {
+      if (!primaryAdopted) {
         DecisionSnapshot snapshot = snapshotFactory.snapshot(now);
         Decision decision = snapshot.decide();
-        adopted =
+        primaryAdopted =
             decision.outcome() == DecisionOutcome.ADOPT
                 && primaryReconciler.adopt(snapshot, decision, token);
       }
-      if (adopted) {
+      if (primaryAdopted) {
         report.published(node);
-        settled = trackProgress(now.observations(), node, state.timeline()).isEmpty();
+        allStandbysStreaming = trackProgress(now.observations(), node, state.timeline()).isEmpty();
       }
     }
 
@@ -429,22 +429,22 @@ public final class ForwardedOperationRunner {
     void recordResult(String rule, String message) {
       Collection<NodeObservations> nodes =
           state.observed().map(observed -> observed.observations().nodes()).orElse(List.of());
-      Node next = newPrimary;
-      Optional<Node> before =
+      Node promotedNode = newPrimary;
+      Optional<Node> formerPrimaryNode =
           nodes.stream()
               .filter(node -> node.node().id().equals(formerPrimary) && node.acceptsWrites())
               .map(NodeObservations::node)
               .findFirst();
-      if (next != null) {
+      if (promotedNode != null) {
         report.streamingAgain(
             followers,
             nodes.stream()
                 .map(NodeObservations::node)
-                .filter(node -> !node.id().equals(next.id()) && !followers.contains(node))
+                .filter(node -> !node.id().equals(promotedNode.id()) && !followers.contains(node))
                 .toList());
         state.completed();
-      } else if (before.isPresent()) {
-        report.released(before.get(), message);
+      } else if (formerPrimaryNode.isPresent()) {
+        report.released(formerPrimaryNode.get(), message);
         state.completed();
       } else {
         state.blocked(open, rule, message);

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class OperationRunner {
   private final SupervisorContext supervisorContext;
   private final SnapshotFactory snapshotFactory;
-  private final SupervisedCluster state;
+  private final SupervisedCluster supervisedCluster;
   private final PreflightChecks preflightChecks;
   private final AtomicReference<@Nullable PendingOperation> queuedOperation =
       new AtomicReference<>();
@@ -39,11 +39,11 @@ public final class OperationRunner {
   public OperationRunner(
       SupervisorContext supervisorContext,
       SnapshotFactory snapshotFactory,
-      SupervisedCluster state,
+      SupervisedCluster supervisedCluster,
       PreflightChecks preflightChecks) {
     this.supervisorContext = supervisorContext;
     this.snapshotFactory = snapshotFactory;
-    this.state = state;
+    this.supervisedCluster = supervisedCluster;
     this.preflightChecks = preflightChecks;
   }
 
@@ -67,7 +67,7 @@ public final class OperationRunner {
   public void refuse(PendingOperation operation, Decision decision, long token) {
     try {
       supervisorContext.records().recordResult(operation, decision, token);
-      state.refused(operation, decision);
+      supervisedCluster.refused(operation, decision);
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("record a refused operation", error);
       // The operation stays pending, and is retried until it expires.
@@ -116,7 +116,7 @@ public final class OperationRunner {
     try (slots) {
       if (supervisorContext.poolers().pause(cluster, decision.subject())) {
         // Draining can take seconds, in which the cluster may have changed.
-        snapshot = snapshotFactory.snapshot(state.observed().orElse(observed));
+        snapshot = snapshotFactory.snapshot(supervisedCluster.observed().orElse(observed));
         decision =
             SwitchoverRules.decide(snapshot, decision.subject(), readiness, operation.lifts())
                         .outcome()
@@ -131,15 +131,15 @@ public final class OperationRunner {
         }
       }
 
-      UUID incident = supervisorContext.emitter().newId();
+      UUID incidentId = supervisorContext.emitter().newId();
       FailoverClaim claim =
           supervisorContext
               .records()
-              .claim(operation.id(), incident, preFailoverTopology, decision, token);
-      state.takeClaim(claim);
-      state.switchOver(
+              .claim(operation.id(), incidentId, preFailoverTopology, decision, token);
+      supervisedCluster.takeClaim(claim);
+      supervisedCluster.switchOver(
           claim,
-          state.openRequestedIncident(operation, decision, claim),
+          supervisedCluster.openRequestedIncident(operation, decision, claim),
           switchover -> switchover.begin(slots, shutdown, resumePoolers));
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("start a switchover", error);

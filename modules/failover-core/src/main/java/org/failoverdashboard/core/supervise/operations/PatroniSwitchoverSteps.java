@@ -77,24 +77,24 @@ final class PatroniSwitchoverSteps extends ClusterSwitchoverSteps {
   @Override
   String cleanUpAfterPromotion() throws FailoverLogException, InterruptedException {
     Cluster formerMain = observations(mainClusterId).cluster();
-    String slot = progress.before().slot();
+    String slotName = progress.before().slot();
     boolean slotReleased =
-        slot == null
+        slotName == null
             || applyAndAwait(
                 SETTLE_TIMEOUT,
                 mainClusterId,
                 Map.of(),
                 () -> !supervisorContext.managers().config(formerMain).isEmpty());
-    Map<String, @Nullable Object> release =
+    Map<String, @Nullable Object> slotReleasePatch =
         progress.before().release(supervisorContext.managers().config(formerMain)).orElse(null);
-    if (release != null) {
-      slotReleased = applyAndAwait(SETTLE_TIMEOUT, mainClusterId, release, () -> true);
+    if (slotReleasePatch != null) {
+      slotReleased = applyAndAwait(SETTLE_TIMEOUT, mainClusterId, slotReleasePatch, () -> true);
     }
 
     return slotReleased
         ? ""
         : "; remove %s from the slots of %s, because it retains WAL"
-            .formatted(slot, formerMain.name());
+            .formatted(slotName, formerMain.name());
   }
 
   @Override

@@ -32,13 +32,13 @@ public interface RejoinAction {
       if (outdated) {
         return "rejoin.sh on the host is too old. Install the current version";
       }
-      String line =
+      String lastMessageLine =
           output
               .lines()
               .filter(it -> !it.isBlank() && !CONTINUATION_PATTERN.matcher(it).find())
               .reduce((_, last) -> last)
               .orElse("the command printed no error");
-      return line.strip().replaceAll("^rejoin: |\\p{Cntrl}|\\.$", "");
+      return lastMessageLine.strip().replaceAll("^rejoin: |\\p{Cntrl}|\\.$", "");
     }
   }
 

@@ -197,22 +197,22 @@ public final class RejoinCoordinator {
     boolean primaryAgain = formerPrimary.node().equals(primary.node());
     if (primaryAgain || isStreaming(formerPrimary, primary)) {
       if (!commitsWait) {
-        String description = primaryAgain ? " is the primary again" : " streams as a standby again";
-        recordRejoined(rejoinCandidate, cluster.cluster(), formerPrimary.node(), description);
+        String outcomeText = primaryAgain ? " is the primary again" : " streams as a standby again";
+        recordRejoined(rejoinCandidate, cluster.cluster(), formerPrimary.node(), outcomeText);
       }
       return;
     }
-    boolean mayModify = mayModify(cluster.cluster(), formerPrimary) && primary.acceptsWrites();
-    boolean onlyCopy = rejoinCandidate.failover() == null;
+    boolean mayModifyNode = mayModify(cluster.cluster(), formerPrimary) && primary.acceptsWrites();
+    boolean mayHoldUniqueRows = rejoinCandidate.failover() == null;
     // A node with the only copy is reported once, because an operator may keep it as it is.
     boolean alreadyReported =
         Optional.ofNullable(schedules.get(formerPrimary.node().id()))
             .filter(it ->
-                onlyCopy
+                mayHoldUniqueRows
                     ? it.wasAttemptedFor(primary)
                     : it.isRecovering(formerPrimary, primary, time.nanoTime()))
             .isPresent();
-    if (mayModify && !alreadyReported && isDue(formerPrimary, primary)) {
+    if (mayModifyNode && !alreadyReported && isRejoinDue(formerPrimary, primary)) {
       startRejoin(
           new Stranded(
               cluster.cluster(),
@@ -221,7 +221,7 @@ public final class RejoinCoordinator {
               StandbyNameResolver.of(formerPrimary, cluster),
               rejoinCandidate.incident(),
               "",
-              onlyCopy,
+              mayHoldUniqueRows,
               unfenced || !rejoinCandidate.lossless(),
               unfenced));
     }
@@ -241,11 +241,11 @@ public final class RejoinCoordinator {
     }
     if (failoverRepository.markCommitsResumed(Objects.requireNonNull(candidate.failover()))) {
       String name = cluster.cluster().name();
-      UUID incident = Objects.requireNonNull(candidate.incident());
-      FailoverListener report =
-          new OpenIncident(incident, name, "", "", OptionalLong.empty(), instanceActor(), emitter)
+      UUID incidentId = Objects.requireNonNull(candidate.incident());
+      FailoverListener listener =
+          new OpenIncident(incidentId, name, "", "", OptionalLong.empty(), instanceActor(), emitter)
               .report(name, candidate.term());
-      report.writable(
+      listener.writable(
           primary.node(), primary.writes().committingFor(time.nanoTime()).orElseThrow());
       List<Node> streamingNodes = new ArrayList<>();
       List<Node> missingNodes = new ArrayList<>();
@@ -256,16 +256,16 @@ public final class RejoinCoordinator {
           missingNodes.add(node.node());
         }
       }
-      report.streamingAgain(streamingNodes, missingNodes);
+      listener.streamingAgain(streamingNodes, missingNodes);
     }
     return true;
   }
 
   /** Its address leads to another cluster's server by now. */
   private static boolean hasDifferentSystemId(NodeObservations node, NodeObservations primary) {
-    String database = primary.lastKnown().map(ServerState::systemIdentifier).orElse("");
+    String systemId = primary.lastKnown().map(ServerState::systemIdentifier).orElse("");
     return node.current()
-        .filter(state -> !database.isEmpty() && !state.systemIdentifier().equals(database))
+        .filter(state -> !systemId.isEmpty() && !state.systemIdentifier().equals(systemId))
         .isPresent();
   }
 
@@ -289,7 +289,7 @@ public final class RejoinCoordinator {
       scheduleFor(node);
       return;
     }
-    if (!isDue(standby.standby(), standby.primary())) {
+    if (!isRejoinDue(standby.standby(), standby.primary())) {
       return;
     }
     try {
@@ -328,7 +328,7 @@ public final class RejoinCoordinator {
         reason);
   }
 
-  private boolean isDue(NodeObservations node, NodeObservations primary) {
+  private boolean isRejoinDue(NodeObservations node, NodeObservations primary) {
     NodeId id = node.node().id();
     RejoinSchedule schedule = scheduleFor(node.node());
     return !attemptStartNanos.containsKey(id)
@@ -336,11 +336,11 @@ public final class RejoinCoordinator {
         && schedule.startIfDue(
             node,
             primary,
-            hasCommand(node.node()) && failures.isRetryRequested(id),
+            hasRejoinCommand(node.node()) && failures.isRetryRequested(id),
             time.nanoTime());
   }
 
-  private boolean hasCommand(Node node) {
+  private boolean hasRejoinCommand(Node node) {
     return rejoinAction.filter(action -> action.isAvailable(node)).isPresent();
   }
 
@@ -351,7 +351,7 @@ public final class RejoinCoordinator {
   private void startRejoin(Stranded stranded) {
     Cluster cluster = stranded.cluster();
     Node node = stranded.node();
-    if (!hasCommand(node) || stranded.onlyCopy()) {
+    if (!hasRejoinCommand(node) || stranded.onlyCopy()) {
       emitEvent(
           stranded.incident(),
           cluster,
@@ -422,28 +422,28 @@ public final class RejoinCoordinator {
               + " or run the old one manually to discard them");
       return;
     }
-    String type = result.succeeded() ? "node.rejoin_ended" : "node.rejoin_failed";
+    String eventType = result.succeeded() ? "node.rejoin_ended" : "node.rejoin_failed";
     // The output of a successful command is often not meant for users.
     String reason =
         result.succeeded()
             ? "the rejoin command for " + node.name() + " has finished"
             : "the rejoin command for " + node.name() + " failed: " + result.output();
     Map<String, Object> payload = Map.of("node", node.name(), "output", result.output());
-    emitEvent(stranded.incident(), stranded.cluster(), type, reason, payload);
+    emitEvent(stranded.incident(), stranded.cluster(), eventType, reason, payload);
   }
 
   private void emitEvent(
-      @Nullable UUID incident, Cluster cluster, Node node, String type, String reason) {
-    emitEvent(incident, cluster, type, reason, Map.of("node", node.name()));
+      @Nullable UUID incidentId, Cluster cluster, Node node, String type, String reason) {
+    emitEvent(incidentId, cluster, type, reason, Map.of("node", node.name()));
   }
 
   private void emitEvent(
-      @Nullable UUID incident,
+      @Nullable UUID incidentId,
       Cluster cluster,
       String type,
       String reason,
       Map<String, Object> payload) {
-    emitter.write(cluster.name(), type, instanceActor(), incident, reason, payload);
+    emitter.write(cluster.name(), type, instanceActor(), incidentId, reason, payload);
   }
 
   private Actor instanceActor() {
@@ -462,11 +462,11 @@ public final class RejoinCoordinator {
     if (hasDifferentSystemId(formerPrimary, primary)) {
       return false;
     }
-    int timeline = primary.lastKnown().map(ServerState::timeline).orElse(0);
+    int primaryTimeline = primary.lastKnown().map(ServerState::timeline).orElse(0);
     return formerPrimary
         .current()
         .map(ServerState::receiver)
-        .filter(receiver -> receiver.streaming() && receiver.timeline() == timeline)
+        .filter(receiver -> receiver.streaming() && receiver.timeline() == primaryTimeline)
         .isPresent();
   }
 }

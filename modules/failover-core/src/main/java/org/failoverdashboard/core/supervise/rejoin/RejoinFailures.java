@@ -39,9 +39,9 @@ final class RejoinFailures {
 
   /** Stores the pending results, and reads those of all instances. */
   void refresh() throws FailoverLogException {
-    for (Map.Entry<NodeId, Optional<String>> result : pendingResults.entrySet()) {
-      repository.recordRejoinFailure(result.getKey(), result.getValue().orElse(null));
-      pendingResults.remove(result.getKey(), result.getValue());
+    for (Map.Entry<NodeId, Optional<String>> pendingResult : pendingResults.entrySet()) {
+      repository.recordRejoinFailure(pendingResult.getKey(), pendingResult.getValue().orElse(null));
+      pendingResults.remove(pendingResult.getKey(), pendingResult.getValue());
     }
     storedFailures =
         repository.rejoinFailures().stream()

@@ -33,21 +33,21 @@ final class RejoinSchedule {
     SERVER
   }
 
-  private long attempts;
+  private long attemptCount;
   private long delayStartNanos;
   private long attemptStartNanos;
   private @Nullable NodeId upstream;
-  private boolean recovering;
-  private boolean failed;
-  private Reachability lowestSinceAttempt = Reachability.SERVER;
+  private boolean nodeRecovering;
+  private boolean attemptFailed;
+  private Reachability lowestReachability = Reachability.SERVER;
 
   RejoinSchedule(long nowNanos) {
     delayStartNanos = nowNanos;
   }
 
   synchronized void observe(NodeObservations node) {
-    if (reachability(node).compareTo(lowestSinceAttempt) < 0) {
-      lowestSinceAttempt = reachability(node);
+    if (reachability(node).compareTo(lowestReachability) < 0) {
+      lowestReachability = reachability(node);
     }
   }
 
@@ -57,27 +57,27 @@ final class RejoinSchedule {
    */
   synchronized boolean startIfDue(
       NodeObservations node, NodeObservations primary, boolean retryRequested, long nowNanos) {
-    boolean reachableAgain = failed && reachability(node).compareTo(lowestSinceAttempt) > 0;
+    boolean reachableAgain = attemptFailed && reachability(node).compareTo(lowestReachability) > 0;
     if (upstream != null && !wasAttemptedFor(primary)) {
-      attempts = 0;
+      attemptCount = 0;
     }
     if (retryRequested || reachableAgain) {
-      attempts = 0;
+      attemptCount = 0;
     } else if (nowNanos - delayStartNanos < retryDelay(primary).toNanos()) {
       return false;
     }
-    attempts++;
+    attemptCount++;
     delayStartNanos = nowNanos;
     attemptStartNanos = nowNanos;
     upstream = primary.node().id();
-    recovering = false;
-    failed = false;
-    lowestSinceAttempt = reachability(node);
+    nodeRecovering = false;
+    attemptFailed = false;
+    lowestReachability = reachability(node);
     return true;
   }
 
   synchronized void recordResult(boolean succeeded, long nowNanos) {
-    failed = !succeeded;
+    attemptFailed = !succeeded;
     delayStartNanos = nowNanos;
   }
 
@@ -102,26 +102,26 @@ final class RejoinSchedule {
     if (replaying
         || failure == FailureKind.STARTING_UP
         || failure == FailureKind.STARTING_OR_STOPPING) {
-      recovering = true;
+      nodeRecovering = true;
       delayStartNanos = nowNanos;
       return true;
     }
     // After a failed attempt, the host may have started the server as a primary.
     boolean mayBePrimary =
-        failed
+        attemptFailed
             && SuccessorDetector.rejectsProbes(node)
             && node.lastKnown().filter(ServerState::inRecovery).isEmpty();
-    return recovering
+    return nodeRecovering
         && failure != null
         && !mayBePrimary
         && reachability(node) != Reachability.HOST;
   }
 
   private Duration retryDelay(NodeObservations primary) {
-    boolean commitsWait = failed && primary.writes().waitingSinceNanos() != null;
-    return attempts == 0
+    boolean commitsWait = attemptFailed && primary.writes().waitingSinceNanos() != null;
+    return attemptCount == 0
         ? INITIAL_DELAY
-        : (commitsWait ? BLOCKED_COMMITS_BACKOFF : RETRY_BACKOFF).delay(attempts);
+        : (commitsWait ? BLOCKED_COMMITS_BACKOFF : RETRY_BACKOFF).delay(attemptCount);
   }
 
   private static Reachability reachability(NodeObservations node) {

@@ -18,7 +18,7 @@ class FailoverCircuitBreakerTest {
   private final FailoverCircuitBreaker breaker = fixture.breaker();
 
   @Test
-  void leaderRecordsATripOnce() {
+  void leaderRecordsBreakerTripOnce() {
     assertThat(requireNonNull(breaker.evaluate(fleetWithFailures(0, 1, 2))).failing()).isEqualTo(3);
     breaker.evaluate(fleetWithFailures(0, 1, 2));
 
@@ -35,7 +35,7 @@ class FailoverCircuitBreakerTest {
   }
 
   @Test
-  void nonLeaderTripsWithoutAnEvent() {
+  void nonLeaderTripsBreakerWithoutEmittingEvent() {
     fixture.repository.ownToken = 2;
     assertThat(breaker.evaluate(fleetWithFailures(0, 1, 2))).isNotNull();
     assertThat(fixture.events).isEmpty();
@@ -46,7 +46,7 @@ class FailoverCircuitBreakerTest {
   }
 
   @Test
-  void emitsNothingWithoutAMassFailure() {
+  void emitsNoEventWithoutMassFailure() {
     assertThat(breaker.evaluate(fleetWithFailures(0, 1))).isNull();
 
     assertThat(breaker.isTripped()).isFalse();
@@ -67,7 +67,7 @@ class FailoverCircuitBreakerTest {
   }
 
   @Test
-  void cannotBeReleasedUnlessTripped() {
+  void breakerCannotBeReleasedUnlessTripped() {
     assertThat(breaker.releaseEvent(Actor.person("ops"), "it was the switch")).isEmpty();
     assertThat(breaker.reset()).isFalse();
 
@@ -75,7 +75,7 @@ class FailoverCircuitBreakerTest {
   }
 
   @Test
-  void remoteReleaseEmitsNoEvent() {
+  void releaseByAnotherInstanceEmitsNoEvent() {
     breaker.evaluate(fleetWithFailures(0, 1, 2));
 
     assertThat(breaker.reset()).isTrue();
@@ -85,7 +85,7 @@ class FailoverCircuitBreakerTest {
   }
 
   @Test
-  void tripsAgainAfterAManualRelease() {
+  void breakerTripsAgainAfterManualRelease() {
     breaker.evaluate(fleetWithFailures(0, 1, 2));
     assertThat(breaker.massFailure().orElseThrow().failing()).isEqualTo(3);
     fixture.advance(Duration.ofSeconds(2));

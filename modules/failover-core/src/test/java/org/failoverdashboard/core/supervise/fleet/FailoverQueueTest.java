@@ -28,7 +28,7 @@ public class FailoverQueueTest {
   private long now = TestCluster.NOW + Duration.ofSeconds(10).toNanos();
 
   @Test
-  void admitsALimitedNumberByImportance() {
+  void admitsLimitedNumberOfFailoversInImportanceOrder() {
     IntStream.range(0, FailoverQueue.MAX_CONCURRENT)
         .forEach(number -> assertThat(isAdmitted(cluster(number, "mails" + number))).isTrue());
     Cluster lateCluster = cluster(100, "late", "tier-2");
@@ -73,7 +73,7 @@ public class FailoverQueueTest {
 
   /** Each asks again before its turn can come, and the last ones do not ask all the time. */
   @Test
-  void waitGrowsWithTheQueuePosition() {
+  void queueDelayGrowsWithQueuePosition() {
     List<Duration> delays =
         IntStream.range(0, 3 * FailoverQueue.MAX_CONCURRENT)
             .mapToObj(number ->
@@ -96,7 +96,7 @@ public class FailoverQueueTest {
   }
 
   @Test
-  void dropsAClusterThatStopsRetrying() {
+  void removesClusterFromQueueWhenItStopsRetrying() {
     fillAllSlots();
     Duration delay = Duration.ZERO;
     for (int number = 0; number < FailoverQueue.MAX_CONCURRENT; number++) {

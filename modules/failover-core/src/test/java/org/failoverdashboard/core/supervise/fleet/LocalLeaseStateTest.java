@@ -12,7 +12,7 @@ class LocalLeaseStateTest {
   private final LocalLeaseState lease = new LocalLeaseState(fixture) {};
 
   @Test
-  void expiresOneSecondEarlyMeasuredFromTheRequest() {
+  void leaseExpiresOneSecondEarlyCountedFromRenewalRequest() {
     long requestedNanos = fixture.nanos;
     fixture.advance(Duration.ofSeconds(1));
     lease.recordRenewal(requestedNanos, 7);
@@ -26,7 +26,7 @@ class LocalLeaseStateTest {
   }
 
   @Test
-  void expiresAtOnceWhenAnotherInstanceHoldsTheLease() {
+  void localLeaseExpiresImmediatelyWhenAnotherInstanceHoldsIt() {
     lease.recordRenewal(fixture.nanos, 7);
 
     lease.recordRenewal(fixture.nanos, 0);

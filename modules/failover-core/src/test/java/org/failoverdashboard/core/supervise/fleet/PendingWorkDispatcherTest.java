@@ -43,7 +43,7 @@ class PendingWorkDispatcherTest {
   }
 
   @Test
-  void nonLeaderReceivesNothing() throws FailoverLogException {
+  void nonLeaderReceivesNoPendingWork() throws FailoverLogException {
     fixture.repository.ownToken = 2;
     fixture.repository.runningClaims.add(fixture.claim());
     fixture.repository.pendingOperations.add(operation());
@@ -79,7 +79,7 @@ class PendingWorkDispatcherTest {
   /** It had been begun here, and is recorded as running no more. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void dropsFailoversEndedElsewhere(boolean leading) throws FailoverLogException {
+  void forgetsFailoversEndedByAnotherInstance(boolean leading) throws FailoverLogException {
     fixture.repository.ownToken = leading ? 1 : 2;
     snapshotFactory.failoverBegan(cluster);
     fixture.repository.runningClaims.add(fixture.claim());
@@ -93,7 +93,7 @@ class PendingWorkDispatcherTest {
 
   /** A command could begin to work on one of its standbys otherwise. */
   @Test
-  void keepsAFailoverClaimedDuringTheRead() throws FailoverLogException {
+  void keepsFailoverClaimedWhileReadingPendingWork() throws FailoverLogException {
     fixture.repository.afterRead = () -> snapshotFactory.failoverBegan(cluster);
 
     readPendingWork();
@@ -102,7 +102,7 @@ class PendingWorkDispatcherTest {
   }
 
   @Test
-  void skipsTheQueryWithoutLocalFailovers() {
+  void skipsFailoverQueryWithoutLocalFailovers() {
     fixture.repository.ownToken = 2;
     fixture.repository.failingCalls.add("failing over");
 
@@ -131,7 +131,7 @@ class PendingWorkDispatcherTest {
   }
 
   @Test
-  void readsRemoteSuspicionsEveryTime() throws FailoverLogException {
+  void readsOtherInstancesSuspicionsOnEveryPoll() throws FailoverLogException {
     fixture.repository.suspectedClusters.add(cluster);
 
     readPendingWork();

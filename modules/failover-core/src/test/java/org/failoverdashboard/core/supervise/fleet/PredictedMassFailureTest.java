@@ -22,7 +22,7 @@ class PredictedMassFailureTest {
   private final SnapshotFactory snapshotFactory = createSnapshotFactory();
 
   @Test
-  void predictedRegionFailureDoesNotTrip() {
+  void predictedRegionFailureWouldNotTripBreaker() {
     fixture.fleet.addAll(
         new TestFleet().addClusters(3, "eu", "us").addClusters(1, "us", "eu").observedClusters());
 
@@ -30,7 +30,7 @@ class PredictedMassFailureTest {
   }
 
   @Test
-  void predictedScatteredFailuresTrip() {
+  void predictedScatteredFailuresWouldTripBreaker() {
     fixture.fleet.addAll(TestFleet.scattered(4).observedClusters());
 
     assertThat(snapshotFactory.predictMassFailure(node -> node.region().startsWith("region-")))
@@ -39,7 +39,7 @@ class PredictedMassFailureTest {
   }
 
   @Test
-  void predictionKeepsATrippedBreaker() {
+  void predictionReportsMassFailureWhileBreakerIsTripped() {
     fixture.fleet.addAll(TestFleet.scattered(4).failPrimaries(0, 1, 2).observedClusters());
     snapshotFactory.localSnapshot(fixture.fleet.getFirst());
 

@@ -37,7 +37,7 @@ class SnapshotFactoryTest {
   private final ClusterId cluster = fixture.testCluster.cluster().id();
 
   @Test
-  void localSnapshotHasOnlyItsOwnVote() {
+  void localSnapshotContainsOnlyLocalInstancesVote() {
     assertThat(snapshotFactory.localSnapshot(fixture.observed()).votes())
         .containsExactly(new InstanceVote("here", Kind.HEALTHY));
     assertThat(fixture.repository.log).isEmpty();
@@ -64,7 +64,7 @@ class SnapshotFactoryTest {
   }
 
   @Test
-  void tracksTheMonitoringDuration() {
+  void snapshotIncludesTimeSinceMonitoringStarted() {
     fixture.advance(Duration.ofSeconds(5));
 
     assertThat(decisionContext().sinceStart()).isEqualTo(Duration.ofSeconds(65));
@@ -72,7 +72,7 @@ class SnapshotFactoryTest {
 
   /** Records are read late; what ended here ended now. */
   @Test
-  void usesTheLatestFailoverEnd() {
+  void timeSinceLastFailoverUsesLatestEnd() {
     assertThat(decisionContext().sinceLastFailover()).isNull();
 
     snapshotFactory.failoverCompleted(cluster);
@@ -95,7 +95,7 @@ class SnapshotFactoryTest {
   @EnumSource(
       mode = Mode.EXCLUDE,
       names = {"PRIMARY_SUSPECTED", "PRIMARY_UNREACHABLE", "PRIMARY_DEAD"})
-  void otherProblemsDoNotTripTheCircuitBreaker(Kind kind) {
+  void onlyFailedPrimariesCountTowardCircuitBreaker(Kind kind) {
     populateFleet(kind, 6, 6);
 
     assertThat(massFailureFor(Kind.PRIMARY_DEAD)).isNull();
@@ -133,7 +133,7 @@ class SnapshotFactoryTest {
   }
 
   @Test
-  void snapshotKeepsAMassFailureDespiteAConcurrentRelease() {
+  void snapshotKeepsMassFailureDespiteConcurrentBreakerRelease() {
     MassFailureDetector massFailures = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
     EventEmitter releasingEmitter =
         new EventEmitter(_ -> massFailures.release(), () -> new UUID(1, 1), fixture);
@@ -156,7 +156,7 @@ class SnapshotFactoryTest {
   }
 
   @Test
-  void cachedViewReflectsARelease() {
+  void cachedFleetViewReflectsBreakerRelease() {
     FailoverCircuitBreaker breaker = fixture.breaker();
     SnapshotFactory largeFleetFactory =
         new SnapshotFactory(
@@ -287,7 +287,7 @@ class SnapshotFactoryTest {
   }
 
   @Test
-  void doesNotCacheASmallFleet() {
+  void doesNotCacheViewOfSmallFleet() {
     populateFleet(Kind.PRIMARY_SUSPECTED, 1, 19);
     assertThat(snapshotFactory.suspected()).isEqualTo(1);
 
@@ -298,7 +298,7 @@ class SnapshotFactoryTest {
 
   @ParameterizedTest(name = "the other is silent: {0}")
   @ValueSource(booleans = {true, false})
-  void isAloneWhenNoOtherInstanceResponds(boolean silent) {
+  void instanceIsAloneWhenNoOtherInstanceResponds(boolean silent) {
     snapshotFactory.observers(
         List.of(
             new SnapshotFactory.KnownInstance("here", "us", false),

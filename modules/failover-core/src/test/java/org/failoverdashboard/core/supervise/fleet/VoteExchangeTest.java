@@ -40,7 +40,7 @@ class VoteExchangeTest {
   @EnumSource(
       value = Kind.class,
       names = {"WRITES_STALLED", "PRIMARY_SUSPECTED", "PRIMARY_UNREACHABLE", "PRIMARY_DEAD"})
-  void exchangesOnEveryDecisionWhenSeveralVotesAreRequired(Kind kind) {
+  void exchangesVotesOnEveryDecisionWhenSeveralAreRequired(Kind kind) {
     cluster.observersRequired(2);
 
     votes(kind);
@@ -59,7 +59,7 @@ class VoteExchangeTest {
   }
 
   @Test
-  void exchangesPeriodicallyWhenThePrimaryIsUnreachable() {
+  void exchangesVotesPeriodicallyWhilePrimaryIsUnreachable() {
     assertThat(votes(Kind.PRIMARY_UNREACHABLE)).contains(new InstanceVote("there", Kind.HEALTHY));
     room.nanos += Duration.ofMillis(499).toNanos();
     assertThat(votes(Kind.PRIMARY_UNREACHABLE)).contains(new InstanceVote("there", Kind.HEALTHY));

@@ -26,7 +26,7 @@ class WorkUnderWayTest {
 
   @ParameterizedTest(name = "after {0}: {1} s")
   @CsvSource({"1, 1", "2, 2", "3, 4", "4, 8", "5, 8"})
-  void fenceRetriesBackOffUpToALimit(int failures, int seconds) {
+  void fenceRetriesBackOffUpToMaximumDelay(int failures, int seconds) {
     for (int failure = 0; failure < failures; failure++) {
       snapshotFactory.notFenced(beta, "permission denied");
     }
@@ -39,7 +39,7 @@ class WorkUnderWayTest {
   }
 
   @Test
-  void abandonedFailoverFreesItsSlot() {
+  void abandonedFailoverFreesItsQueueSlot() {
     for (int number = 0; number < FailoverQueue.MAX_CONCURRENT; number++) {
       assertThat(snapshotFactory.queueDelay(FailoverQueueTest.cluster(number, "begun"))).isZero();
     }
@@ -53,7 +53,7 @@ class WorkUnderWayTest {
 
   @ParameterizedTest(name = "begun {0}, leading {1}: {2}")
   @CsvSource({"true, true, true", "true, false, false", "false, true, false"})
-  void isActingOnlyAsLeaderWithARunningFailover(
+  void instanceIsActingOnlyAsLeaderWithRunningFailover(
       boolean failoverStarted, boolean leading, boolean acting) {
     if (failoverStarted) {
       snapshotFactory.failoverBegan(cluster);
@@ -77,7 +77,7 @@ class WorkUnderWayTest {
   }
 
   @Test
-  void nodeIsRebuiltOnlyIfRestartedAfterTheCommandBegan() {
+  void nodeCountsAsRebuiltOnlyIfRestartedAfterRejoinBegan() {
     NodeObservations standby = fixture.testCluster.observations().node(beta).orElseThrow();
     NodeObservations primary = fixture.testCluster.observations().node(alpha).orElseThrow();
     // By its own clock it was started at the moment of its answer.

@@ -45,7 +45,7 @@ class OpenIncidentTest {
   }
 
   @Test
-  void omitsTheOutageAfterATakeover() {
+  void omitsOutageDurationAfterLeaderChange() {
     OpenIncident inheritedIncident =
         new OpenIncident(
             ID, "orders", "alpha", "", OptionalLong.empty(), INSTANCE_ACTOR, fixture.emitter());
@@ -56,7 +56,7 @@ class OpenIncidentTest {
   }
 
   @Test
-  void closesLocallyOnlyIfNotStored() {
+  void incidentClosesLocallyOnlyIfNotStored() {
     assertThat(open.closesLocally()).isFalse();
 
     open.markLocal();
@@ -64,7 +64,7 @@ class OpenIncidentTest {
   }
 
   @Test
-  void awaitsAStandbyUntilAWriteIsAcknowledged() {
+  void incidentAwaitsStandbyUntilWriteIsAcknowledged() {
     assertThat(open.awaitsStandby()).isFalse();
 
     emitPhase(IncidentPhase.AWAITING_STANDBY);
@@ -76,7 +76,7 @@ class OpenIncidentTest {
 
   @ParameterizedTest
   @CsvSource({"COMMITS_STALLED, STALL", "WRITES_STALLED, STALL", "PRIMARY_DEAD,"})
-  void isAStallOnlyIfThePrimaryResponds(Diagnosis.Kind diagnosisKind, @Nullable String kind) {
+  void incidentIsStallOnlyIfPrimaryResponds(Diagnosis.Kind diagnosisKind, @Nullable String kind) {
     open.suspected(
         new Diagnosis(diagnosisKind, fixture.testCluster.cluster().primary(), "evidence"));
 
@@ -84,7 +84,7 @@ class OpenIncidentTest {
   }
 
   @Test
-  void emitsSuspectedBeforeBlocked() {
+  void emitsSuspectedEventBeforeBlockedEvent() {
     assertThat(open.isBlocked()).isFalse();
 
     open.blocked("suspended", "the control database is down", Map.of());

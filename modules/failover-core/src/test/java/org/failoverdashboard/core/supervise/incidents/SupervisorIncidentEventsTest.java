@@ -57,7 +57,7 @@ class SupervisorIncidentEventsTest {
 
   /** Their last rows may be missing, and nobody can count them. */
   @Test
-  void namesAsynchronousWritersAndOmitsZeroLoss() throws InterruptedException {
+  void eventsNameAsynchronousRolesAndOmitZeroLoss() throws InterruptedException {
     SupervisorFixture exemptFixture =
         new SupervisorFixture(
             TestCluster.healthy()
@@ -84,7 +84,7 @@ class SupervisorIncidentEventsTest {
   }
 
   @Test
-  void omitsZeroLossWhenLossIsPossible() throws InterruptedException {
+  void eventsDoNotReportZeroLossWhenLossIsPossible() throws InterruptedException {
     fixture.testCluster.standbyNames("").maxLossBytes(1000);
     fixture.testCluster.writes("alpha", 1000).refusesPastSilenceLimit("alpha");
 
@@ -271,7 +271,7 @@ class SupervisorIncidentEventsTest {
   }
 
   @Test
-  void nonLeaderRecordsNothing() throws InterruptedException {
+  void nonLeaderRecordsNoIncidentEvents() throws InterruptedException {
     fixture.repository.ownToken = 2;
 
     fixture.supervisor().evaluate();
@@ -340,7 +340,7 @@ class SupervisorIncidentEventsTest {
   }
 
   @Test
-  void ignoresABriefFailure() throws InterruptedException {
+  void briefPrimaryFailureOpensNoIncident() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
     ClusterSupervisor supervisor = fixture.supervisor();
     long failedNanos =
@@ -371,7 +371,7 @@ class SupervisorIncidentEventsTest {
   }
 
   @Test
-  void degradedRecoveryClosesTheIncident() throws InterruptedException {
+  void recoveryToDegradedStateClosesIncident() throws InterruptedException {
     fixture.testCluster.paused();
     ClusterSupervisor supervisor = fixture.supervisor();
     supervisor.evaluate();
@@ -399,7 +399,7 @@ class SupervisorIncidentEventsTest {
   }
 
   @Test
-  void staleReadDoesNotRecoverACompletedIncident() throws InterruptedException {
+  void staleReadDoesNotMarkCompletedIncidentAsRecovered() throws InterruptedException {
     fixture.testCluster.paused();
     ClusterSupervisor supervisor = fixture.supervisor();
     supervisor.evaluate();
@@ -444,7 +444,7 @@ class SupervisorIncidentEventsTest {
   }
 
   @Test
-  void retriesClosingWithoutADuplicateEvent() throws InterruptedException {
+  void retriesClosingIncidentWithoutDuplicateEvent() throws InterruptedException {
     fixture.testCluster.paused();
     ClusterSupervisor supervisor = fixture.supervisor();
     supervisor.evaluate();

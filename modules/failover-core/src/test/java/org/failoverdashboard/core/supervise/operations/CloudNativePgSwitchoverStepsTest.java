@@ -119,14 +119,14 @@ final class CloudNativePgSwitchoverStepsTest extends TwoClusters {
 
   @ParameterizedTest
   @EnumSource(names = {"DEMOTED", "PROMOTED", "BACK"})
-  void resumesAtTheRecordedStep(Step step) throws InterruptedException {
+  void switchoverResumesAtRecordedStep(Step step) throws InterruptedException {
     demote();
     execute(step);
     assertThat(patches).containsExactly(step == Step.BACK ? ROLLBACK_PATCH : PROMOTION_PATCH);
   }
 
   @Test
-  void rollsBackWithoutTheShutdownCheckpoint() throws InterruptedException {
+  void rollsBackWhenShutdownCheckpointIsMissing() throws InterruptedException {
     walReceived = false;
     execute(null);
     assertThat(patches).containsExactly(DEMOTION_PATCH, ROLLBACK_PATCH);
@@ -170,7 +170,7 @@ final class CloudNativePgSwitchoverStepsTest extends TwoClusters {
 
   @ParameterizedTest
   @ValueSource(strings = {"east", "west"})
-  void withdrawsThePrimaryOnlyAfterAManualHandover(String primaryCluster)
+  void unpublishesPrimaryOnlyAfterManualHandover(String primaryCluster)
       throws InterruptedException {
     primaries.put("east", primaryCluster);
     fixture.testCluster.streams("alpha", 1100, 2, "west-rw");
@@ -196,14 +196,14 @@ final class CloudNativePgSwitchoverStepsTest extends TwoClusters {
   }
 
   @Test
-  void refusesAStaleToken() throws InterruptedException {
+  void refusesSwitchoverWithStaleDemotionToken() throws InterruptedException {
     token = new DemotionToken("old", "1", 1, Lsn.ZERO);
     execute(null);
     assertThat(fixture.repository.log).containsExactly("refuse cluster-switchover");
   }
 
   @Test
-  void refusesAReplicaOfAnotherCluster() throws InterruptedException {
+  void refusesSwitchoverToReplicaOfAnotherCluster() throws InterruptedException {
     primaries.put("west", "north");
     execute(null);
     assertThat(fixture.repository.log).containsExactly("refuse cluster-switchover");

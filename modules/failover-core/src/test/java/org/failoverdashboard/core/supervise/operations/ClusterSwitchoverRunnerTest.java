@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The steps of a switchover to the standby cluster, and when they are not taken. */
 class ClusterSwitchoverRunnerTest extends TwoClusters {
   @Test
-  void demotesBeforePromoting() throws InterruptedException {
+  void demotesMainClusterBeforePromotingStandbyCluster() throws InterruptedException {
     execute(null);
 
     assertThat(patches)
@@ -89,7 +89,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
 
   /** Somebody made it the main cluster again meanwhile. */
   @Test
-  void doesNotPromoteWhileAPrimaryExists() throws InterruptedException {
+  void doesNotPromoteStandbyClusterWhilePrimaryExists() throws InterruptedException {
     execute(Step.PROMOTED);
 
     assertThat(patches).isEmpty();
@@ -104,7 +104,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
   @EnumSource(
       value = Step.class,
       names = {"AIMED", "DEMOTED", "BACK"})
-  void keepsAManuallyPromotedCluster(Step recordedStep) throws InterruptedException {
+  void doesNotDemoteManuallyPromotedCluster(Step recordedStep) throws InterruptedException {
     fixture.testCluster.refuses("alpha");
     west.writes("delta", 1200, 2);
 
@@ -116,7 +116,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
 
   /** A paused Patroni promotes nobody, and after that record there is no way back. */
   @Test
-  void doesNotPromoteWhilePatroniIsPaused() throws InterruptedException {
+  void doesNotPromoteStandbyClusterWhilePatroniIsPaused() throws InterruptedException {
     paused = true;
     west.streams("delta", 1000, 1, "alpha");
 
@@ -126,7 +126,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
   }
 
   @Test
-  void sendsNothingAfterLosingLeadership() throws InterruptedException {
+  void sendsNoPatchAfterLosingLeadership() throws InterruptedException {
     fixture.repository.afterRecord = () -> fixture.repository.leaderToken = 2;
 
     execute(null);
@@ -139,7 +139,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
 
   /** This observer stood still between the record and the request. */
   @Test
-  void renewsAStaleIntent() throws InterruptedException {
+  void recordsStepIntentAgainWhenStale() throws InterruptedException {
     Map<Integer, Runnable> oneTimeActions =
         new HashMap<>(Map.of(2, () -> fixture.advance(StepTimeouts.DEFAULT.intent())));
     fixture.repository.afterRecord =
@@ -158,7 +158,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
   }
 
   @Test
-  void waitsUntilAllNodesAreProbed() throws InterruptedException {
+  void switchoverWaitsUntilAllNodesAreProbed() throws InterruptedException {
     west.withNode("epsilon");
 
     execute(null);
@@ -180,7 +180,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
   }
 
   @Test
-  void endsWhenTheFormerLeaderWasRemoved() throws InterruptedException {
+  void switchoverIsRefusedWhenFormerLeaderWasRemoved() throws InterruptedException {
     fixture.testCluster =
         new TestCluster().withoutNodes("alpha", "gamma").withPrimary("beta").writes("beta", 1000);
 
@@ -191,7 +191,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
   }
 
   @Test
-  void doesNothingIfResumptionCannotBeRecorded() throws InterruptedException {
+  void doesNotResumeSwitchoverIfResumptionCannotBeRecorded() throws InterruptedException {
     fixture.repository.clusterChanged = true;
 
     execute(Step.PROMOTED);
@@ -202,7 +202,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
   /** The promoted node may have acknowledged commits that alpha never had. */
   @ParameterizedTest
   @ValueSource(strings = {REPOINT_PATCH, DEMOTE_PATCH})
-  void stopsWhenAnotherNodeWasPromoted(String last) throws InterruptedException {
+  void rollsBackSwitchoverWhenAnotherNodeWasPromoted(String last) throws InterruptedException {
     patchActions.put(
         last,
         () -> {
@@ -216,7 +216,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
   }
 
   @Test
-  void continuesWhenAReplicaBecomesTheStandbyLeader() throws InterruptedException {
+  void switchoverContinuesWhenReplicaBecomesStandbyLeader() throws InterruptedException {
     patchActions.put(
         DEMOTE_PATCH,
         () -> {
@@ -261,7 +261,7 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
   }
 
   @Test
-  void doesNotDemoteWhilePatroniPromotesAnotherNode() throws InterruptedException {
+  void doesNotDemoteClusterWhilePatroniPromotesAnotherNode() throws InterruptedException {
     mainLeader = "beta";
 
     execute(Step.DEMOTED);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests the waits and timeouts of a switchover to a standby cluster. */
 class ClusterSwitchoverWaitsTest extends TwoClusters {
   @Test
-  void resendsEveryFiveSecondsUntilTheTimeout() throws InterruptedException {
+  void resendsPatchEveryFiveSecondsUntilTimeout() throws InterruptedException {
     List<Duration> sendTimes = new ArrayList<>();
     rejectedPatches.put(REPOINT_PATCH, sendTimes);
 
@@ -35,7 +35,7 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
 
   /** Nobody may have written for an hour. History goes by the times of the events then. */
   @Test
-  void omitsTheOutageWhenResumingARollback() throws InterruptedException {
+  void omitsOutageDurationWhenResumingRollback() throws InterruptedException {
     execute(ClusterSwitchover.Step.BACK);
 
     assertThat(payloadOf("incident.restored")).doesNotContainKey("outage_ms");
@@ -59,7 +59,7 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
   }
 
   @Test
-  void needsAnOperatorIfNotWritableAfterAnHour() throws InterruptedException {
+  void requiresOperatorIfClusterIsNotWritableAfterOneHour() throws InterruptedException {
     patchActions.put(PROMOTE_PATCH, () -> west.receivesNothing("delta", 1100));
     time.schedule(1, () -> fixture.advance(Duration.ofHours(1)));
 
@@ -75,7 +75,7 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
 
   /** Nobody follows by that slot any more, and it would keep all WAL. */
   @Test
-  void releasesTheSlotWhenPatroniResponds() throws InterruptedException {
+  void releasesReplicationSlotOncePatroniResponds() throws InterruptedException {
     patchActions.put(PROMOTE_PATCH, () -> mainUnresponsive = true);
     time.schedule(10, () -> mainUnresponsive = false);
 
@@ -86,7 +86,7 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
   }
 
   @Test
-  void completesWhenTheFormerPrimaryStreams() throws InterruptedException {
+  void switchoverCompletesWhenFormerPrimaryStreams() throws InterruptedException {
     execute(null);
 
     assertThat(time.elapsed()).isZero();

@@ -102,7 +102,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
   /** Its region was lost, and people promoted the standby cluster meanwhile. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void withdrawsAPrimaryThatFollowsAnotherCluster(boolean writable) throws InterruptedException {
+  void unpublishesPrimaryThatFollowsAnotherCluster(boolean writable) throws InterruptedException {
     TestCluster west =
         new TestCluster()
             .withNode("delta")
@@ -163,7 +163,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
 
   /** As it is recorded before, a leader that takes over does not ask a second time. */
   @Test
-  void sendsNothingIfTheHandoverCannotBeRecorded() throws InterruptedException {
+  void sendsNoRequestIfForwardingCannotBeRecorded() throws InterruptedException {
     fixture.repository.clusterChanged = true;
 
     submitOperation(PendingOperation.Kind.SWITCHOVER);
@@ -187,7 +187,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
 
   /** Patroni promoted somebody else by itself, and refused what was ordered. */
   @Test
-  void refusalStandsEvenIfTheLeaderChanges() throws InterruptedException {
+  void refusedOperationStaysRefusedEvenIfLeaderChanges() throws InterruptedException {
     fixture.testCluster = TestCluster.deadPrimary();
     response = new ManagerResponse(false, false, "gamma leads");
     onRequest =
@@ -205,7 +205,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
   }
 
   @Test
-  void existingWriterIsNotTheNewPrimary() throws InterruptedException {
+  void alreadyWritableNodeIsNotReportedAsNewPrimary() throws InterruptedException {
     fixture.testCluster = TestCluster.healthy().writes("gamma", 900, 1);
     response = new ManagerResponse(false, true, "no answer within 90 s");
 
@@ -219,7 +219,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
 
   /** This observer stood still between the record and the request. */
   @Test
-  void sendsNothingWithAStaleIntent() throws InterruptedException {
+  void sendsNoRequestWhenRecordedIntentIsStale() throws InterruptedException {
     fixture.repository.afterRecord = () -> fixture.advance(StepTimeouts.DEFAULT.intent());
 
     submitOperation(PendingOperation.Kind.SWITCHOVER);
@@ -245,7 +245,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
 
   /** Whoever asks was ended before it could say anything. */
   @Test
-  void timesOutWithoutAResponse() throws InterruptedException {
+  void operationTimesOutWithoutPatroniResponse() throws InterruptedException {
     parallelExecutor =
         new ParallelExecutor() {
           @Override
@@ -285,7 +285,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
 
   /** Patroni answered too late, or the way there broke. */
   @Test
-  void observedStateOverridesTheResponse() throws InterruptedException {
+  void observedClusterStateOverridesPatronisResponse() throws InterruptedException {
     fixture.testCluster = TestCluster.deadPrimary();
     response = new ManagerResponse(false, true, "no answer within 90 s");
     onRequest = this::promoteBeta;
@@ -299,7 +299,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
 
   /** Patroni switched over by itself, and the new primary is about to be published. */
   @Test
-  void doesNotWithdrawForAnUpstreamInTheSameCluster() throws InterruptedException {
+  void keepsPrimaryPublishedWhenItsUpstreamIsInSameCluster() throws InterruptedException {
     fixture.testCluster.writes("beta", 1100, 2).streams("alpha", 1100, 2, "beta");
 
     supervisor().evaluate();
@@ -308,7 +308,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
   }
 
   @Test
-  void keepsMonitoringWhileTheStatusIsUnknown() throws InterruptedException {
+  void keepsMonitoringOperationWhileItsStatusIsUnknown() throws InterruptedException {
     response = ManagerResponse.inProgress("Switchover status unknown");
     time.schedule(
         100,
@@ -326,7 +326,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
   }
 
   @Test
-  void warnsWhenTheStatusStaysUnknown() throws InterruptedException {
+  void warnsWhenOperationStatusStaysUnknown() throws InterruptedException {
     response = ManagerResponse.inProgress("Switchover status unknown");
 
     submitOperation(PendingOperation.Kind.SWITCHOVER);
@@ -337,7 +337,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
   }
 
   @Test
-  void refusesWhenTheApiDeniesChanges() throws InterruptedException {
+  void refusesOperationWhenPatroniApiDeniesChanges() throws InterruptedException {
     status = new ManagerStatus(false, status.members(), null, "client certificate required");
 
     submitOperation(PendingOperation.Kind.SWITCHOVER);
@@ -348,7 +348,7 @@ class ForwardedOperationRunnerTest implements ManagerClient {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void failsIfAnotherNodeIsPromoted(boolean reportedAsDone) throws InterruptedException {
+  void operationFailsIfAnotherNodeIsPromoted(boolean reportedAsDone) throws InterruptedException {
     response = new ManagerResponse(reportedAsDone, true, "any message");
     onRequest =
         () ->

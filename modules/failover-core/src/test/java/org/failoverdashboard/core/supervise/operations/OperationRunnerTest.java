@@ -59,7 +59,7 @@ class OperationRunnerTest {
   }
 
   @Test
-  void marksTheIncidentOfADrill() throws InterruptedException {
+  void marksDrillIncidentWithDrillKind() throws InterruptedException {
     fixture.servers.downNodes.clear();
     fixture.testCluster.drillsAllowed();
 
@@ -126,7 +126,7 @@ class OperationRunnerTest {
   }
 
   @Test
-  void reevaluatesAfterARefusal() throws InterruptedException {
+  void reevaluatesClusterImmediatelyAfterRefusedOperation() throws InterruptedException {
     assertThat(execute(Kind.FAILOVER, Set.of())).isEqualTo(NextEvaluation.AT_ONCE);
   }
 
@@ -197,7 +197,7 @@ class OperationRunnerTest {
   }
 
   @Test
-  void finishesASwitchoversIntendedPromotion() throws InterruptedException {
+  void finishesRecordedPromotionOfInterruptedSwitchover() throws InterruptedException {
     fixture.servers.downNodes.clear();
     fixture.testCluster = TestCluster.healthy().readOnly("alpha", 1000, 1);
     fixture.repository.progress =
@@ -260,7 +260,7 @@ class OperationRunnerTest {
    * First nobody can tell any more who holds a commit, then none waits: each is seen before more.
    */
   @Test
-  void commitAloneAppliesTheWildcardSettingFirst() throws InterruptedException {
+  void allowingCommitsWithoutStandbyFirstSetsWildcardStandbyNames() throws InterruptedException {
     fixture.servers.downNodes.clear();
     fixture.testCluster = TestCluster.healthy();
     fixture.forcedDiagnosis = Diagnosis.Kind.COMMITS_STALLED;
@@ -280,7 +280,7 @@ class OperationRunnerTest {
   }
 
   @Test
-  void commitAloneStopsIfTheWildcardIsNotObserved() throws InterruptedException {
+  void allowingCommitsWithoutStandbyStopsIfWildcardIsNotObserved() throws InterruptedException {
     fixture.servers.downNodes.clear();
     fixture.testCluster = TestCluster.healthy();
     fixture.forcedDiagnosis = Diagnosis.Kind.COMMITS_STALLED;
@@ -295,7 +295,8 @@ class OperationRunnerTest {
 
   /** A person has to set it again, and nobody can read it any more. */
   @Test
-  void commitAloneRecordsThePreviousSettingDespiteARetry() throws InterruptedException {
+  void allowingCommitsWithoutStandbyRecordsOriginalSettingDespiteRetry()
+      throws InterruptedException {
     fixture.servers.downNodes.clear();
     fixture.testCluster = TestCluster.healthy();
     fixture.forcedDiagnosis = Diagnosis.Kind.COMMITS_STALLED;

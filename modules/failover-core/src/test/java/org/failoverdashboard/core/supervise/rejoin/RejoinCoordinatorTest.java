@@ -78,8 +78,8 @@ class RejoinCoordinatorTest {
   /** By another name no commit would count it, and none be confirmed where it is needed. */
   @ParameterizedTest(name = "{0}, was {1}")
   @MethodSource("standbyNameCases")
-  void usesTheSynchronousStandbyName(String setting, String previousName, String expectedName)
-      throws FailoverLogException {
+  void rejoinUsesNodesSynchronousStandbyName(
+      String setting, String previousName, String expectedName) throws FailoverLogException {
     fixture.testCluster =
         TestCluster.healthy()
             .standbyNames(setting)
@@ -125,7 +125,7 @@ class RejoinCoordinatorTest {
 
   /** Its password was changed, and this observer was started since: it never saw alpha write. */
   @Test
-  void treatsARejectingFormerPrimaryAsUnfenced() throws FailoverLogException {
+  void formerPrimaryRejectingConnectionsCountsAsUnfenced() throws FailoverLogException {
     fixture.testCluster = failedOver().fails("alpha", FailureKind.AUTHENTICATION);
     addRejoinCandidate(false);
 
@@ -174,7 +174,7 @@ class RejoinCoordinatorTest {
   }
 
   @Test
-  void doesNothingWithoutLeadershipOrObservations() throws FailoverLogException {
+  void startsNoRejoinWithoutLeadershipOrObservations() throws FailoverLogException {
     addRejoinCandidate(false);
     fixture.repository.ownToken = 2;
     reconcileAfterDelay();
@@ -206,7 +206,7 @@ class RejoinCoordinatorTest {
   }
 
   @Test
-  void doesNotStartDuringAFailover() throws FailoverLogException {
+  void startsNoRejoinDuringFailover() throws FailoverLogException {
     addRejoinCandidate(false);
     snapshotFactory.failoverBegan(fixture.testCluster.cluster().id());
     reconcileAfterDelay();
@@ -220,7 +220,7 @@ class RejoinCoordinatorTest {
   }
 
   @Test
-  void registersTheNodeWhileTheCommandRuns() throws FailoverLogException {
+  void marksNodeAsRejoiningWhileCommandRuns() throws FailoverLogException {
     addRejoinCandidate(false);
     reconcileAfterDelay();
     assertThat(snapshotFactory.rejoining()).containsExactly(fixture.testCluster.node("alpha").id());
@@ -231,7 +231,7 @@ class RejoinCoordinatorTest {
 
   /** What a command waits for, or whether it ever returns, is no reason to leave the node out. */
   @Test
-  void deregistersAStreamingNodeBeforeTheCommandEnds() throws FailoverLogException {
+  void streamingNodeStopsCountingAsRejoiningBeforeCommandEnds() throws FailoverLogException {
     addRejoinCandidate(false);
     reconcileAfterDelay();
 
@@ -253,7 +253,7 @@ class RejoinCoordinatorTest {
   }
 
   @Test
-  void ignoresARemovedNode() throws FailoverLogException {
+  void doesNotRejoinRemovedNode() throws FailoverLogException {
     fixture.addRejoinCandidate(INCIDENT_ID, new NodeId(new UUID(7, 7)), false, false);
 
     reconcileAfterDelay();
@@ -263,7 +263,7 @@ class RejoinCoordinatorTest {
 
   @ParameterizedTest
   @CsvSource({"'', 300", "alpha, 15"})
-  void retriesSequentiallyWithBackoff(String awaitedStandby, int maxSeconds)
+  void retriesRejoinSequentiallyWithBackoff(String awaitedStandby, int maxSeconds)
       throws FailoverLogException {
     fixture.testCluster.standbyNames(awaitedStandby).writes("beta", 1100, 2);
     addRejoinCandidate(false);
@@ -289,8 +289,8 @@ class RejoinCoordinatorTest {
   /** It has copied for an hour, and pg_ctl waits for a minute only. */
   @ParameterizedTest
   @CsvSource({"STARTING_UP, REFUSED", "STARTING_OR_STOPPING, REFUSED", "STARTING_UP, BLOCKED"})
-  void doesNotRetryWhileTheStandbyReplays(FailureKind startupFailure, FailureKind laterFailure)
-      throws FailoverLogException {
+  void doesNotRetryRejoinWhileStandbyReplaysWal(
+      FailureKind startupFailure, FailureKind laterFailure) throws FailoverLogException {
     addRejoinCandidate(false);
     fixture.advance(Duration.ofMinutes(-1)); // before alpha is restarted
     reconcileAfterDelay();
@@ -318,7 +318,7 @@ class RejoinCoordinatorTest {
   }
 
   @Test
-  void retriesWhenReplayEndsWithoutStreaming() throws FailoverLogException {
+  void retriesRejoinWhenReplayEndsWithoutStreaming() throws FailoverLogException {
     addRejoinCandidate(false);
     fixture.advance(Duration.ofMinutes(-1)); // before alpha is restarted
     reconcileAfterDelay();
@@ -333,7 +333,7 @@ class RejoinCoordinatorTest {
 
   /** Nobody leads it to another one by SQL before it is consistent. */
   @Test
-  void retriesWhenThePrimaryChanges() throws FailoverLogException {
+  void retriesRejoinWhenPrimaryChanges() throws FailoverLogException {
     addRejoinCandidate(false);
     reconcileAfterDelay();
     completeLastRejoin(false);
@@ -382,7 +382,7 @@ class RejoinCoordinatorTest {
 
   /** Somebody promoted beta by hand, or named it, and the rows of alpha are on alpha alone. */
   @Test
-  void leavesANodeFencedWithoutAFailoverToAnOperator() throws FailoverLogException {
+  void nodeFencedWithoutFailoverRequiresManualRejoin() throws FailoverLogException {
     addFencedCandidate();
     reconcileAfterDelay();
     fixture.advance(Duration.ofHours(1));
@@ -411,7 +411,7 @@ class RejoinCoordinatorTest {
   }
 
   @Test
-  void asksTheOperatorWhenTheScriptCannotSave() throws FailoverLogException {
+  void requiresOperatorWhenScriptCannotSaveDivergedData() throws FailoverLogException {
     addRejoinCandidate(false);
     reconcileAfterDelay();
 
@@ -486,7 +486,7 @@ class RejoinCoordinatorTest {
 
   /** Its failover's incident ended with the old primary: it is told by itself. */
   @Test
-  void alsoRejoinsANodeThatFailedAfterPromotion() throws FailoverLogException {
+  void rejoinsNodeThatFailedAfterItsPromotion() throws FailoverLogException {
     addRejoinCandidate(false);
     fixture.addRejoinCandidate(INCIDENT_ID, fixture.testCluster.node("gamma").id(), true, false);
     fixture.testCluster = failedOver().refuses("alpha").refuses("gamma");
@@ -512,7 +512,7 @@ class RejoinCoordinatorTest {
   }
 
   @Test
-  void stopsWhenTheNodeIsThePrimaryAgain() throws FailoverLogException {
+  void endsRejoinWhenNodeIsPrimaryAgain() throws FailoverLogException {
     fixture.testCluster = TestCluster.healthy();
     addRejoinCandidate(false);
 
@@ -524,7 +524,7 @@ class RejoinCoordinatorTest {
 
   /** In a cluster of two the old primary is the standby that commits wait for. */
   @Test
-  void recordsWritableOnceTheAwaitedStandbyIsSynchronous() throws FailoverLogException {
+  void recordsWritableEventOnceAwaitedStandbyIsSynchronous() throws FailoverLogException {
     addRejoinCandidate(true);
     fixture.testCluster =
         failedOver().streams("alpha", 1100, 2, "beta").sendsTo("beta", 2, "alpha", "async");
@@ -539,7 +539,7 @@ class RejoinCoordinatorTest {
   }
 
   @Test
-  void outageEndsWhenAnotherStandbyReleasesCommits() throws FailoverLogException {
+  void outageEndsWhenAnotherStandbyConfirmsWaitingCommits() throws FailoverLogException {
     addRejoinCandidate(true);
     fixture.testCluster = failedOver().refuses("alpha").sendsTo("beta", 2, "gamma", "sync");
     fixture.advance(Duration.ofSeconds(5));
@@ -611,7 +611,7 @@ class RejoinCoordinatorTest {
 
   /** Another observer's failover may have cut it; the others have their turn all the same. */
   @Test
-  void skipsAStandbyWhenTheClusterChanged() throws FailoverLogException {
+  void skipsStandbyRebuildWhenClusterChanged() throws FailoverLogException {
     fixture.testCluster = divergedCluster();
     fixture.repository.clusterChanged = true;
 
@@ -622,7 +622,7 @@ class RejoinCoordinatorTest {
 
   /** The old primary is gone, and what it acknowledged last may be on that standby alone. */
   @Test
-  void leavesAStandbyWithUniqueRowsToAnOperator() throws FailoverLogException {
+  void standbyWithUniqueRowsIsNotRebuiltAutomatically() throws FailoverLogException {
     fixture.testCluster = divergedCluster().refuses("alpha");
     reconcileAfterDelay();
     fixture.advance(Duration.ofHours(1));
@@ -638,7 +638,7 @@ class RejoinCoordinatorTest {
   }
 
   @Test
-  void rebuildsWithoutTheFormerPrimaryAfterALosslessFailover() throws FailoverLogException {
+  void rebuildsStandbyWithoutFormerPrimaryAfterLosslessFailover() throws FailoverLogException {
     fixture.testCluster = divergedCluster().refuses("alpha");
     fixture.repository.losslessTimelines.add(1);
 
@@ -648,7 +648,7 @@ class RejoinCoordinatorTest {
   }
 
   @Test
-  void retriesAtOnceWhenTheHostIsBack() throws FailoverLogException {
+  void retriesRejoinImmediatelyWhenHostIsReachableAgain() throws FailoverLogException {
     failWhileHostIsDown();
     fixture.testCluster = failedOver().refuses("alpha");
     rejoinCoordinator.reconcile();
@@ -660,7 +660,7 @@ class RejoinCoordinatorTest {
   }
 
   @Test
-  void stopsAFormerPrimaryThatBootsAndRejectsTheLogin() throws FailoverLogException {
+  void stopsRestartedFormerPrimaryThatRejectsLogin() throws FailoverLogException {
     failWhileHostIsDown();
     fixture.testCluster = failedOver().fails("alpha", FailureKind.STARTING_UP);
     rejoinCoordinator.reconcile();
@@ -671,7 +671,7 @@ class RejoinCoordinatorTest {
   }
 
   @Test
-  void storesTheCauseAndRetriesOnceOnRequest() throws FailoverLogException {
+  void storesRejoinFailureCauseAndRetriesOnceOnRequest() throws FailoverLogException {
     NodeId node = fixture.testCluster.node("alpha").id();
     failWhileHostIsDown();
     assertThat(fixture.repository.rejoinFailures())

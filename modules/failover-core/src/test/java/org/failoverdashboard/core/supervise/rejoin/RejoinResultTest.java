@@ -14,7 +14,7 @@ class RejoinResultTest {
         "pg_basebackup: removing data directory \"/data\"",
         "pg_basebackup: hint: Try again."
       })
-  void causeIsTheLastError(String continuation) {
+  void failureCauseIsLastErrorInOutput(String continuation) {
     var result =
         new RejoinAction.Result(
             false, "server stopped\npg_basebackup: error: refused\n" + continuation);

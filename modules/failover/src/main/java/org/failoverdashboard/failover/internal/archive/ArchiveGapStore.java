@@ -67,108 +67,108 @@ public final class ArchiveGapStore implements ArchiveGapService {
       where cluster_id = ? and old_timeline = ? and state <> 'ABANDONED' order by term desc limit 1
       """;
 
-  private final DataSource database;
+  private final DataSource dataSource;
   private final EventStore events;
   private final EventEmitter emitter;
-  private final Actor instance;
+  private final Actor instanceActor;
   private final Time time;
-  private volatile Map<ClusterId, List<ArchiveGap>> gaps = Map.of();
+  private volatile Map<ClusterId, List<ArchiveGap>> cachedGaps = Map.of();
 
   @Inject
   public ArchiveGapStore(
-      DataSource database,
+      DataSource dataSource,
       EventStore events,
       EventEmitter emitter,
       @Setting.Value(Setting.INSTANCE) String instance,
       Time time) {
-    this.database = database;
+    this.dataSource = dataSource;
     this.events = events;
     this.emitter = emitter;
-    this.instance = Actor.observer(instance);
+    this.instanceActor = Actor.observer(instance);
     this.time = time;
   }
 
   /** Returns the gaps as of the last {@link #refresh}, without blocking. */
   public List<ArchiveGap> gaps(ClusterId cluster) {
-    return gaps.getOrDefault(cluster, List.of());
+    return cachedGaps.getOrDefault(cluster, List.of());
   }
 
   public void refresh() throws SQLException {
     Map<ClusterId, List<ArchiveGap>> gapsByCluster = new HashMap<>();
     Sql.each(
-        database,
+        dataSource,
         "select * from archive_gap order by ordinal",
         row ->
             gapsByCluster
                 .computeIfAbsent(clusterId(row), _ -> new ArrayList<>())
                 .add(parseGap(row)));
-    gaps = gapsByCluster;
+    cachedGaps = gapsByCluster;
   }
 
   Map<ClusterId, ArchivePosition> positions() throws SQLException {
-    Map<ClusterId, ArchivePosition> positions = new HashMap<>();
+    Map<ClusterId, ArchivePosition> positionsByCluster = new HashMap<>();
     Sql.each(
-        database,
+        dataSource,
         "select * from archive_position",
-        row -> positions.put(clusterId(row), parsePosition(row)));
-    return positions;
+        row -> positionsByCluster.put(clusterId(row), parsePosition(row)));
+    return positionsByCluster;
   }
 
   void deletePosition(ClusterId cluster) throws SQLException {
-    Sql.update(database, DELETE_POSITION_SQL, cluster.value());
+    Sql.update(dataSource, DELETE_POSITION_SQL, cluster.value());
   }
 
   void update(Cluster cluster, ArchiveGapRules rules) throws SQLException {
-    Transactions.call(database, connection -> update(connection, cluster, rules))
+    Transactions.call(dataSource, connection -> update(connection, cluster, rules))
         .forEach(emitter::publish);
   }
 
   private List<DomainEvent> update(Connection connection, Cluster cluster, ArchiveGapRules rules)
       throws SQLException {
-    UUID id = cluster.id().value();
-    List<ArchiveGap> storedGaps = lockGaps(connection, id);
-    ArchivePosition previous =
+    UUID clusterId = cluster.id().value();
+    List<ArchiveGap> storedGaps = lockGaps(connection, clusterId);
+    ArchivePosition previousPosition =
         Sql.first(
             connection,
             "select * from archive_position where cluster_id = ?",
             ArchiveGapStore::parsePosition,
-            id);
-    ArchiveGapRules.Result result = rules.apply(previous, storedGaps);
-    if (!Objects.equals(previous, result.position())) {
-      savePosition(connection, id, result.position());
+            clusterId);
+    ArchiveGapRules.Result result = rules.apply(previousPosition, storedGaps);
+    if (!Objects.equals(previousPosition, result.position())) {
+      savePosition(connection, clusterId, result.position());
     }
     if (!storedGaps.equals(result.open())) {
-      saveGaps(connection, id, result.open());
+      saveGaps(connection, clusterId, result.open());
     }
-    List<DomainEvent> changes = new ArrayList<>();
+    List<DomainEvent> changeEvents = new ArrayList<>();
     for (ArchiveGap gap : result.found()) {
       String advice =
           gap.unrepairable().isEmpty()
               ? "The cluster page has the SQL that archives this WAL from %s"
               : "%s cannot archive all of this WAL, so take a new full backup";
-      changes.add(
+      changeEvents.add(
           recordEvent(
               connection,
               cluster,
               gap,
               "cluster.archive_gap_found",
-              instance,
+              instanceActor,
               "the WAL archive may lack "
                   + gap.files()
                   + ". "
                   + advice.formatted(rules.primary().node())));
     }
     for (ArchiveGap gap : result.closed()) {
-      changes.add(
+      changeEvents.add(
           recordEvent(
               connection,
               cluster,
               gap,
               "cluster.archive_gap_closed",
-              instance,
+              instanceActor,
               "the WAL archive now has " + gap.files()));
     }
-    return changes;
+    return changeEvents;
   }
 
   @Override
@@ -176,7 +176,7 @@ public final class ArchiveGapStore implements ArchiveGapService {
     String validatedReason = ReasonValidator.required(reason);
     try {
       Transactions.call(
-              database, connection -> dismiss(connection, cluster, actor, validatedReason))
+              dataSource, connection -> dismissGaps(connection, cluster, actor, validatedReason))
           .forEach(emitter::publish);
       refresh();
     } catch (SQLException failure) {
@@ -184,19 +184,19 @@ public final class ArchiveGapStore implements ArchiveGapService {
     }
   }
 
-  private List<DomainEvent> dismiss(
+  private List<DomainEvent> dismissGaps(
       Connection connection, Cluster cluster, Actor actor, String reason) throws SQLException {
-    List<DomainEvent> changes = new ArrayList<>();
+    List<DomainEvent> changeEvents = new ArrayList<>();
     for (ArchiveGap gap : lockGaps(connection, cluster.id().value())) {
-      changes.add(
+      changeEvents.add(
           recordEvent(connection, cluster, gap, "cluster.archive_gap_dismissed", actor, reason));
     }
-    if (changes.isEmpty()) {
+    if (changeEvents.isEmpty()) {
       throw new InventoryConflictException(
           "", "Cluster " + cluster.name() + " has no archive gap to dismiss.");
     }
     saveGaps(connection, cluster.id().value(), List.of());
-    return changes;
+    return changeEvents;
   }
 
   private DomainEvent recordEvent(
@@ -208,7 +208,7 @@ public final class ArchiveGapStore implements ArchiveGapService {
       String reason)
       throws SQLException {
     int timeline = gap.start().timeline();
-    UUID incident =
+    UUID incidentId =
         Sql.first(
             connection,
             INCIDENT_SQL,
@@ -222,7 +222,7 @@ public final class ArchiveGapStore implements ArchiveGapService {
             type,
             time.now(),
             actor,
-            incident,
+            incidentId,
             reason,
             Map.of("timeline", timeline, "files", gap.files()));
     events.append(connection, List.of(event));
@@ -261,16 +261,16 @@ public final class ArchiveGapStore implements ArchiveGapService {
     Sql.update(connection, "delete from archive_gap where cluster_id = ?", cluster);
     for (int i = 0; i < openGaps.size(); i++) {
       ArchiveGap gap = openGaps.get(i);
-      ArchivePosition start = gap.start();
+      ArchivePosition gapStart = gap.start();
       Sql.update(
           connection,
           SAVE_GAP_SQL,
           cluster,
-          start.node(),
-          start.systemIdentifier(),
-          start.timeline(),
-          start.segment(),
-          start.historyPending(),
+          gapStart.node(),
+          gapStart.systemIdentifier(),
+          gapStart.timeline(),
+          gapStart.segment(),
+          gapStart.historyPending(),
           gap.end(),
           gap.names().segmentBytes(),
           gap.oldestRetained(),

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class ArchiveMonitor {
   private static final System.Logger LOG = System.getLogger(ArchiveMonitor.class.getName());
   private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(10);
-  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
 
   private record Attempt(int timeline, long nanos) {}
 
@@ -58,12 +58,12 @@ public final class ArchiveMonitor {
   private final FailoverErrorLog errors;
   private final ThreadFactory threads;
   private final Time time;
-  private final Map<ClusterId, Attempt> attempts = new ConcurrentHashMap<>();
+  private final Map<ClusterId, Attempt> lastAttempts = new ConcurrentHashMap<>();
   private final Map<ClusterId, ArchiveConfirmation> confirmations = new ConcurrentHashMap<>();
   private final Set<ClusterId> activeSamples = ConcurrentHashMap.newKeySet();
 
   /** Leaves the control database's other connections to failovers. */
-  private final Semaphore storeAccess = new Semaphore(1, true);
+  private final Semaphore storeSemaphore = new Semaphore(1, true);
 
   @Inject
   public ArchiveMonitor(
@@ -94,7 +94,7 @@ public final class ArchiveMonitor {
     ArchiveConfirmation.find(output)
         .ifPresent(confirmation -> {
           confirmations.put(cluster, confirmation);
-          attempts.remove(cluster);
+          lastAttempts.remove(cluster);
         });
   }
 
@@ -103,7 +103,7 @@ public final class ArchiveMonitor {
     if (!leadership.leading()) {
       return;
     }
-    attempts
+    lastAttempts
         .values()
         .removeIf(attempt -> time.nanoTime() - attempt.nanos() >= SAMPLE_INTERVAL.toNanos());
     Map<ClusterId, ArchivePosition> positions = store.positions();
@@ -128,19 +128,19 @@ public final class ArchiveMonitor {
       ClusterObserved observed, NodeObservations primary, @Nullable ArchivePosition previous) {
     Cluster cluster = observed.observations().cluster();
     ServerState state = primary.current().orElse(null);
-    Attempt last = attempts.get(cluster.id());
+    Attempt lastAttempt = lastAttempts.get(cluster.id());
     if (state == null
         || state.inRecovery()
-        || (last != null && last.timeline() == state.timeline())
+        || (lastAttempt != null && lastAttempt.timeline() == state.timeline())
         || snapshots.snapshot(observed).circumstances().failoverRunning()
         || !activeSamples.add(cluster.id())) {
       return;
     }
-    attempts.put(cluster.id(), new Attempt(state.timeline(), time.nanoTime()));
+    lastAttempts.put(cluster.id(), new Attempt(state.timeline(), time.nanoTime()));
     Thread thread =
         threads.newThread(() -> {
           try {
-            sample(observed.observations(), primary, previous);
+            sampleArchiver(observed.observations(), primary, previous);
           } catch (SQLException | RuntimeException failure) {
             errors.failed("check the WAL archive", cluster.name(), failure);
           } catch (InterruptedException e) {
@@ -153,7 +153,7 @@ public final class ArchiveMonitor {
     thread.start();
   }
 
-  private void sample(
+  private void sampleArchiver(
       ClusterObservations observations,
       NodeObservations primary,
       @Nullable ArchivePosition previous)
@@ -161,8 +161,8 @@ public final class ArchiveMonitor {
     ClusterId id = observations.cluster().id();
     // Former primaries come first, because a rejoin is about to stop them.
     List<ArchiverState> formerPrimaries = readFormerPrimaries(observations, previous);
-    ArchiverState state = read(primary.node());
-    storeAccess.acquire();
+    ArchiverState state = readArchiverState(primary.node());
+    storeSemaphore.acquire();
     try {
       ArchiveConfirmation confirmation = confirmations.get(id);
       store.update(
@@ -172,27 +172,27 @@ public final class ArchiveMonitor {
         confirmations.remove(id, confirmation);
       }
     } finally {
-      storeAccess.release();
+      storeSemaphore.release();
     }
   }
 
   private List<ArchiverState> readFormerPrimaries(
       ClusterObservations observations, @Nullable ArchivePosition previous) {
-    Set<String> names =
+    Set<String> formerPrimaryNames =
         Stream.concat(
                 Stream.ofNullable(previous),
                 store.gaps(observations.cluster().id()).stream().map(ArchiveGap::start))
             .map(ArchivePosition::node)
             .collect(Collectors.toSet());
     List<ArchiverState> states = new ArrayList<>();
-    for (NodeObservations other : observations.others()) {
-      if (names.contains(other.node().name()) && other.current().isPresent()) {
+    for (NodeObservations otherNode : observations.others()) {
+      if (formerPrimaryNames.contains(otherNode.node().name()) && otherNode.current().isPresent()) {
         try {
-          states.add(read(other.node()));
+          states.add(readArchiverState(otherNode.node()));
         } catch (SQLException failure) {
           LOG.log(
               System.Logger.Level.DEBUG,
-              "Cannot read the archiver of " + other.node().name(),
+              "Cannot read the archiver of " + otherNode.node().name(),
               failure);
         }
       }
@@ -200,8 +200,8 @@ public final class ArchiveMonitor {
     return states;
   }
 
-  private ArchiverState read(Node node) throws SQLException {
+  private ArchiverState readArchiverState(Node node) throws SQLException {
     return connections.withNewConnection(
-        node, TIMEOUT, connection -> ArchiverQueries.read(connection, node.name()));
+        node, QUERY_TIMEOUT, connection -> ArchiverQueries.read(connection, node.name()));
   }
 }

@@ -80,7 +80,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
   private final RoutingContext context;
   private final ThreadFactory threads;
   private final FailoverErrorLog errors;
-  private final Map<ClusterId, Routes> clusters = new ConcurrentHashMap<>();
+  private final Map<ClusterId, Routes> routesByCluster = new ConcurrentHashMap<>();
   private final Set<Thread> runningThreads = ConcurrentHashMap.newKeySet();
   private volatile boolean stopping;
 
@@ -93,11 +93,11 @@ public final class ClientRouter implements Poolers, ClientPaths {
 
   /** Starts missing controllers, and wakes those of changed clusters. Performs no I/O. */
   public synchronized void inventoryChanged() {
-    clusters.values().removeIf(routes -> routes.signals.isEmpty());
+    routesByCluster.values().removeIf(routes -> routes.signals.isEmpty());
     for (Cluster cluster : context.inventory().clusters()) {
       ClientRouting routing = configuredRouting(cluster.id());
       if (!routing.equals(ClientRouting.NONE)) {
-        Routes routes = clusters.computeIfAbsent(cluster.id(), _ -> new Routes());
+        Routes routes = routesByCluster.computeIfAbsent(cluster.id(), _ -> new Routes());
         routing.poolers().forEach(pooler -> startPooler(cluster, routes, pooler));
         if (routing.dns() != null) {
           startDns(cluster, routes, routing.dns());
@@ -121,7 +121,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
     }
     PoolerController controller = new PoolerController(cluster.id(), pooler, context);
     routes.poolers.put(pooler.address(), controller);
-    start(
+    startController(
         cluster,
         routes,
         "route a pooler",
@@ -139,7 +139,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
     }
     DnsController controller = new DnsController(cluster.id(), dns, context);
     routes.dns.set(controller);
-    start(
+    startController(
         cluster,
         routes,
         "update DNS",
@@ -148,7 +148,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
         () -> routes.dns.set(null));
   }
 
-  private void start(
+  private void startController(
       Cluster cluster,
       Routes routes,
       String action,
@@ -160,13 +160,13 @@ public final class ClientRouter implements Poolers, ClientPaths {
         threads.newThread(() -> {
           while (!Thread.currentThread().isInterrupted() && needed.getAsBoolean()) {
             signal.drainPermits();
-            attempt(task).ifPresent(error -> errors.failed(action, cluster.name(), error));
+            runCatching(task).ifPresent(error -> errors.failed(action, cluster.name(), error));
             if (needed.getAsBoolean()) {
-              attempt(
+              runCatching(
                   () -> signal.tryAcquire(RECONCILE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
             }
           }
-          attempt(cleanup).ifPresent(error -> errors.failed(action, cluster.name(), error));
+          runCatching(cleanup).ifPresent(error -> errors.failed(action, cluster.name(), error));
           routes.signals.remove(signal);
           runningThreads.remove(Thread.currentThread());
           if (!Thread.currentThread().isInterrupted()) {
@@ -179,7 +179,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
     thread.start();
   }
 
-  private static Optional<Exception> attempt(Task task) {
+  private static Optional<Exception> runCatching(Task task) {
     try {
       task.run();
     } catch (SQLException | IOException | RuntimeException error) {
@@ -210,9 +210,9 @@ public final class ClientRouter implements Poolers, ClientPaths {
             .flatMap(it ->
                 it.pooler().databases().stream()
                     .map(database -> new Step(it, () -> it.drain(database)))));
-    Node next = Optional.ofNullable(target).flatMap(cluster::node).orElse(null);
-    if (next != null) {
-      runInParallel(poolers.stream().map(it -> new Step(it, () -> it.testFile(next))));
+    Node targetNode = Optional.ofNullable(target).flatMap(cluster::node).orElse(null);
+    if (targetNode != null) {
+      runInParallel(poolers.stream().map(it -> new Step(it, () -> it.testFile(targetNode))));
     }
     return true;
   }
@@ -228,7 +228,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
             .map(step ->
                 CompletableFuture.supplyAsync(
                     () ->
-                        attempt(step.task())
+                        runCatching(step.task())
                             .map(error ->
                                 "pooler %s cannot be switched: %s"
                                     .formatted(
@@ -246,7 +246,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
   @Override
   public void resume(ClusterId cluster) {
     controllers(cluster).forEach(PoolerController::release);
-    routes(cluster).ifPresent(Routes::wake);
+    findRoutes(cluster).ifPresent(Routes::wake);
   }
 
   @Override
@@ -259,7 +259,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
 
   @Override
   public List<DnsStatus> names(ClusterId cluster) {
-    return routes(cluster)
+    return findRoutes(cluster)
         .map(routes -> routes.dns.get())
         .map(DnsController::status)
         .orElse(List.of());
@@ -269,7 +269,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
    * Returns the problems for the readiness checks, which call this twice a second. Performs no I/O.
    */
   public List<ClientProblem> problems(ClusterId cluster) {
-    Routes routes = clusters.get(cluster);
+    Routes routes = routesByCluster.get(cluster);
     if (routes == null) {
       return List.of();
     }
@@ -292,20 +292,20 @@ public final class ClientRouter implements Poolers, ClientPaths {
         .toList();
   }
 
-  private Optional<Routes> routes(ClusterId cluster) {
-    return Optional.ofNullable(clusters.get(cluster));
+  private Optional<Routes> findRoutes(ClusterId cluster) {
+    return Optional.ofNullable(routesByCluster.get(cluster));
   }
 
   private Stream<PoolerController> controllers(ClusterId cluster) {
-    return routes(cluster).stream().flatMap(routes -> routes.poolers.values().stream());
+    return findRoutes(cluster).stream().flatMap(routes -> routes.poolers.values().stream());
   }
 
   /** Resumes paused poolers and stops the controllers. */
   public void stop() {
     stopping = true;
-    clusters.keySet().forEach(this::resume);
+    routesByCluster.keySet().forEach(this::resume);
     awaitThreads();
-    clusters.keySet().stream()
+    routesByCluster.keySet().stream()
         .flatMap(this::controllers)
         .forEach(PoolerController::stopWaitingForRoute);
     awaitThreads();
@@ -315,7 +315,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
   private void awaitThreads() {
     long deadline = context.deadlineAfter(STOP_TIMEOUT);
     for (Thread thread : List.copyOf(runningThreads)) {
-      attempt(() -> thread.join(Duration.ofNanos(deadline - context.time().nanoTime())));
+      runCatching(() -> thread.join(Duration.ofNanos(deadline - context.time().nanoTime())));
     }
   }
 }

@@ -98,7 +98,7 @@ final class DnsController {
     }
     verifiedTarget = null;
     try {
-      if (!synchronize(target)) {
+      if (!synchronizeRecords(target)) {
         error = "its records are outdated";
         return;
       }
@@ -116,7 +116,7 @@ final class DnsController {
    * primary serves reads.
    */
   private List<Node> replicas(Node primary, List<NodeObservations> nodes) {
-    boolean outage = !context.acceptsWrites(cluster, primary);
+    boolean primaryDown = !context.acceptsWrites(cluster, primary);
     List<Node> standbys =
         nodes.stream()
             .filter(it ->
@@ -124,7 +124,7 @@ final class DnsController {
                     .filter(state ->
                         state.inRecovery()
                             && !state.replayPaused()
-                            && (outage
+                            && (primaryDown
                                 || (state.receiver() != null && state.receiver().streaming())))
                     .isPresent())
             .map(NodeObservations::node)
@@ -134,11 +134,11 @@ final class DnsController {
   }
 
   /** Returns whether the records are current afterwards. */
-  private boolean synchronize(Target target) throws IOException, SQLException {
+  private boolean synchronizeRecords(Target target) throws IOException, SQLException {
     Map<String, Set<InetAddress>> desiredRecords = new HashMap<>();
-    desiredRecords.put(dns.primary(), resolve(List.of(target.primary())));
+    desiredRecords.put(dns.primary(), resolveAddresses(List.of(target.primary())));
     if (dns.replicas() != null) {
-      desiredRecords.put(dns.replicas(), resolve(target.replicas()));
+      desiredRecords.put(dns.replicas(), resolveAddresses(target.replicas()));
     }
     DnsZone zone = new DnsZone(dns, context.inventory().clientSecret(cluster, dns.secretId()));
     DnsZone.Content content = zone.read();
@@ -180,7 +180,7 @@ final class DnsController {
     return true;
   }
 
-  private Set<InetAddress> resolve(List<Node> nodes) throws IOException {
+  private Set<InetAddress> resolveAddresses(List<Node> nodes) throws IOException {
     Set<InetAddress> addresses = new HashSet<>();
     for (Node node : nodes) {
       String host = dns.addresses().getOrDefault(node.name(), node.address().host());

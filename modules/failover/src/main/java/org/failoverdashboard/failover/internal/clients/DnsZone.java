@@ -54,12 +54,12 @@ public final class DnsZone {
       @Nullable Marker marker, Map<String, Set<InetAddress>> addresses, Set<Long> ttls) {}
 
   private final Dns dns;
-  private final TSIG key;
+  private final TSIG tsigKey;
 
   public DnsZone(Dns dns, String secret) throws IOException {
     this.dns = dns;
     try {
-      this.key =
+      this.tsigKey =
           new TSIG(
               toAbsoluteName(dns.algorithm()),
               toAbsoluteName(dns.keyName()),
@@ -75,7 +75,7 @@ public final class DnsZone {
 
   public Content read() throws IOException {
     Marker marker = null;
-    for (Record record : query(markerName(), Type.TXT)) {
+    for (Record record : queryRecords(markerName(), Type.TXT)) {
       Matcher text = MARKER_PATTERN.matcher(String.join("", ((TXTRecord) record).getStrings()));
       if (text.matches()) {
         marker =
@@ -84,15 +84,15 @@ public final class DnsZone {
     }
     Map<String, Set<InetAddress>> addresses = new HashMap<>();
     Set<Long> ttls = new HashSet<>();
-    for (String name : dns.names()) {
+    for (String recordName : dns.names()) {
       Set<InetAddress> resolvedAddresses = new HashSet<>();
-      for (int type : List.of(Type.A, Type.AAAA)) {
-        for (Record record : query(name, type)) {
+      for (int recordType : List.of(Type.A, Type.AAAA)) {
+        for (Record record : queryRecords(recordName, recordType)) {
           resolvedAddresses.add(InetAddress.getByAddress(record.rdataToWireCanonical()));
           ttls.add(record.getTTL());
         }
       }
-      addresses.put(name, resolvedAddresses);
+      addresses.put(recordName, resolvedAddresses);
     }
     return new Content(marker, addresses, ttls);
   }
@@ -103,9 +103,9 @@ public final class DnsZone {
       throws IOException {
     Update update = conditionalUpdate(expected);
     update.delete(toAbsoluteName(markerName()), Type.TXT);
-    for (String name : addresses.keySet()) {
-      update.delete(toAbsoluteName(name), Type.A);
-      update.delete(toAbsoluteName(name), Type.AAAA);
+    for (String recordName : addresses.keySet()) {
+      update.delete(toAbsoluteName(recordName), Type.A);
+      update.delete(toAbsoluteName(recordName), Type.AAAA);
     }
     addAndSend(update, next, addresses);
   }
@@ -149,7 +149,7 @@ public final class DnsZone {
         "cluster=" + marker.cluster() + " term=" + marker.term() + " version=" + marker.version());
   }
 
-  private List<Record> query(String name, int type) throws IOException {
+  private List<Record> queryRecords(String name, int type) throws IOException {
     Message response =
         exchange(Message.newQuery(Record.newRecord(toAbsoluteName(name), type, DClass.IN)));
     if (!response.getHeader().getFlag(Flags.AA)) {
@@ -173,7 +173,7 @@ public final class DnsZone {
    * stop.
    */
   private Message exchange(Message request) throws IOException {
-    key.apply(request, null);
+    tsigKey.apply(request, null);
     byte[] requestBytes = request.toWire();
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(dns.server().host(), dns.server().port()), TIMEOUT_MS);
@@ -188,7 +188,7 @@ public final class DnsZone {
       DataInputStream in = new DataInputStream(socket.getInputStream());
       byte[] responseBytes = in.readNBytes(in.readUnsignedShort());
       Message response = new Message(responseBytes);
-      if (key.verify(response, responseBytes, request.getTSIG()) != Rcode.NOERROR) {
+      if (tsigKey.verify(response, responseBytes, request.getTSIG()) != Rcode.NOERROR) {
         throw new IOException(
             "TSIG authentication with key %s failed (%s)"
                 .formatted(

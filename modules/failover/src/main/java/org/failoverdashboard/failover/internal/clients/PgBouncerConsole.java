@@ -92,7 +92,7 @@ final class PgBouncerConsole implements AutoCloseable {
 
   /** Returns the declared databases that exist. */
   List<Database> databases() throws SQLException {
-    return show(
+    return showRows(
         "DATABASES",
         "name",
         row ->
@@ -107,21 +107,21 @@ final class PgBouncerConsole implements AutoCloseable {
   }
 
   Clients clients() throws SQLException {
-    List<Clients> pools =
-        show(
+    List<Clients> poolClients =
+        showRows(
             "POOLS",
             "database",
             row -> new Clients(row.getInt("cl_active"), row.getInt("cl_waiting")));
     return new Clients(
-        pools.stream().mapToInt(Clients::active).sum(),
-        pools.stream().mapToInt(Clients::waiting).sum());
+        poolClients.stream().mapToInt(Clients::active).sum(),
+        poolClients.stream().mapToInt(Clients::waiting).sum());
   }
 
   Map<String, String> settings() throws SQLException {
-    return keysAndValues("CONFIG");
+    return showKeyValues("CONFIG");
   }
 
-  private Map<String, String> keysAndValues(String view) throws SQLException {
+  private Map<String, String> showKeyValues(String view) throws SQLException {
     Map<String, String> values = new HashMap<>();
     Sql.each(connection, "SHOW " + view, row -> values.put(text(row, "key"), text(row, "value")));
     return values;
@@ -129,12 +129,12 @@ final class PgBouncerConsole implements AutoCloseable {
 
   /** Describes the first sessions that still hold a server connection. */
   List<String> blockers() throws SQLException {
-    Map<String, String> clients = new HashMap<>();
+    Map<String, String> clientAddresses = new HashMap<>();
     Sql.each(
         connection,
         "SHOW CLIENTS",
-        row -> clients.put(text(row, "ptr"), text(row, "addr") + ":" + text(row, "port")));
-    return show(
+        row -> clientAddresses.put(text(row, "ptr"), text(row, "addr") + ":" + text(row, "port")));
+    return showRows(
             "SERVERS",
             "database",
             row ->
@@ -143,7 +143,7 @@ final class PgBouncerConsole implements AutoCloseable {
                         text(row, "remote_pid"),
                         text(row, "user"),
                         text(row, "database"),
-                        clients.getOrDefault(text(row, "link"), "unknown")))
+                        clientAddresses.getOrDefault(text(row, "link"), "unknown")))
         .stream()
         .limit(MAX_BLOCKERS)
         .toList();
@@ -161,7 +161,7 @@ final class PgBouncerConsole implements AutoCloseable {
    */
   boolean isGloballyPaused() throws SQLException {
     if (reportsState()) {
-      return "no".equals(keysAndValues("STATE").get("active"));
+      return "no".equals(showKeyValues("STATE").get("active"));
     }
     try {
       // The console's database can never be paused, but the error differs during a global pause.
@@ -206,18 +206,18 @@ final class PgBouncerConsole implements AutoCloseable {
     if (pooler.configFile() == null || pointsAt(node)) {
       return;
     }
-    String previous = settings().getOrDefault("conffile", "");
-    String file = pooler.configFile().replace(Pooler.NODE_PLACEHOLDER, node.name());
+    String previousFile = settings().getOrDefault("conffile", "");
+    String configFile = pooler.configFile().replace(Pooler.NODE_PLACEHOLDER, node.name());
     try {
-      load(file);
+      loadConfigFile(configFile);
       // RELOAD reports no errors before PgBouncer 1.25.
       if (!pointsAt(node)) {
         throw new SQLException(
             "%s is missing or invalid, or does not point every declared database at %s"
-                .formatted(file, node.address()));
+                .formatted(configFile, node.address()));
       }
     } catch (SQLException failure) {
-      load(previous);
+      loadConfigFile(previousFile);
       throw failure;
     }
   }
@@ -225,9 +225,9 @@ final class PgBouncerConsole implements AutoCloseable {
   /** Loads the node's configuration file, if files are used, and then the previous one again. */
   void testFile(Node node) throws SQLException {
     if (pooler.configFile() != null) {
-      String previous = settings().getOrDefault("conffile", "");
+      String previousFile = settings().getOrDefault("conffile", "");
       pointAt(node);
-      load(previous);
+      loadConfigFile(previousFile);
     }
   }
 
@@ -236,11 +236,11 @@ final class PgBouncerConsole implements AutoCloseable {
         == pooler.databases().size();
   }
 
-  private void load(String file) throws SQLException {
+  private void loadConfigFile(String file) throws SQLException {
     Sql.execute(connection, "SET conffile = '" + file.replace("'", "''") + "'", "RELOAD");
   }
 
-  private <T> List<T> show(String view, String databaseColumn, Sql.RowMapper<T> mapper)
+  private <T> List<T> showRows(String view, String databaseColumn, Sql.RowMapper<T> mapper)
       throws SQLException {
     List<T> rows = new ArrayList<>();
     Sql.each(

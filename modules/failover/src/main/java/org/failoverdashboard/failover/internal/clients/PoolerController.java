@@ -136,7 +136,7 @@ final class PoolerController {
     }
     while (!hasDrained(database)) {
       if (context.hasPassed(deadline)) {
-        throw drainTimeout();
+        throw drainTimeoutError();
       }
       context.time().sleep(POLL_INTERVAL);
     }
@@ -153,7 +153,7 @@ final class PoolerController {
     return drainedDatabases.contains(database);
   }
 
-  private synchronized SQLException drainTimeout() throws SQLException {
+  private synchronized SQLException drainTimeoutError() throws SQLException {
     List<String> blockers = probe.console().blockers();
     return new SQLException(
         "it did not drain within %d s%s"
@@ -177,7 +177,7 @@ final class PoolerController {
     try {
       Node primary = context.primary(cluster).orElse(null);
       if (pause == null && primary != null && context.leadership().leading()) {
-        follow(primary);
+        followPrimary(primary);
       }
       resumeIfDue();
     } catch (SQLException error) {
@@ -188,7 +188,7 @@ final class PoolerController {
     }
   }
 
-  private void follow(Node primary) throws SQLException {
+  private void followPrimary(Node primary) throws SQLException {
     Reconciled desiredState = new Reconciled(context.leadership().token(), primary.id());
     if (desiredState.equals(reconciled)) {
       correctDrift(primary);
@@ -223,7 +223,7 @@ final class PoolerController {
       probe.console().run("KILL", database);
     }
     if (!unpausedDatabases.isEmpty()) {
-      report("dropped its connections to the former primary");
+      reportAction("dropped its connections to the former primary");
     }
   }
 
@@ -237,7 +237,7 @@ final class PoolerController {
       nextReloadNanos = context.deadlineAfter(RELOAD_INTERVAL);
       probe.console().pointAt(primary);
       nextReloadNanos = context.time().nanoTime();
-      report("was routed to " + primary.name());
+      reportAction("was routed to " + primary.name());
     }
   }
 
@@ -255,14 +255,14 @@ final class PoolerController {
       return;
     }
     Outcome outcome = awaitRoute(current);
-    resume(route.paused(), !outcome.primary().equals(route.primary()));
+    resumeDatabases(route.paused(), !outcome.primary().equals(route.primary()));
     pause = null;
     pauseHeld = false;
-    report((route.paused().isEmpty() ? "was left paused" : "was resumed") + outcome.detail());
+    reportAction((route.paused().isEmpty() ? "was left paused" : "was resumed") + outcome.detail());
     context.store().write(cluster, pooler.address(), new Route(outcome.primary(), List.of()));
   }
 
-  private void resume(List<String> names, boolean primaryChanged) throws SQLException {
+  private void resumeDatabases(List<String> names, boolean primaryChanged) throws SQLException {
     PgBouncerConsole console = probe.console();
     for (Database database : console.databases()) {
       if (primaryChanged && database.connections() > 0) {
@@ -282,19 +282,19 @@ final class PoolerController {
    */
   private Outcome awaitRoute(Pause current) throws InterruptedException {
     long deadline = context.deadlineAfter(current.routeTimeout());
-    NodeId before = current.route().primary();
+    NodeId previousPrimary = current.route().primary();
     while (true) {
       Node primary = context.primary(cluster).orElse(null);
       if (primary == null) {
-        return new Outcome(before, " without a primary");
+        return new Outcome(previousPrimary, " without a primary");
       }
       try {
-        boolean primaryChanged = !primary.id().equals(before);
+        boolean primaryChanged = !primary.id().equals(previousPrimary);
         // A former leader must not restore a route that its successor has changed.
         if (primaryChanged || context.leadership().leading()) {
           probe.console().pointAt(primary);
         }
-        if (context.acceptsWrites(cluster, primary) && isConfirmed(primary)) {
+        if (context.acceptsWrites(cluster, primary) && isRouteConfirmed(primary)) {
           return new Outcome(primary.id(), " and leads to " + primary.name());
         }
       } catch (SQLException error) {
@@ -313,13 +313,13 @@ final class PoolerController {
     }
   }
 
-  private boolean isConfirmed(Node primary) throws SQLException {
+  private boolean isRouteConfirmed(Node primary) throws SQLException {
     List<Database> databases = probe.console().databases();
     return IntStream.range(0, REQUIRED_CONFIRMATIONS)
         .allMatch(_ -> probe.routesTo(primary, databases));
   }
 
-  private void report(String action) {
+  private void reportAction(String action) {
     context.report(
         cluster, pooler.address().toString(), "Pooler " + pooler.address() + " " + action + ".");
   }

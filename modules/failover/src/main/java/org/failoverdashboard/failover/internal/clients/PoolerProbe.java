@@ -81,11 +81,11 @@ final class PoolerProbe {
   }
 
   List<ClientProblem> configurationProblems(List<Database> databases) throws SQLException {
-    return PoolerRules.problems(pooler, databases, console().settings(), nodes());
+    return PoolerRules.problems(pooler, databases, console().settings(), clusterNodes());
   }
 
   PoolerStatus inspect() {
-    String address = pooler.address().toString();
+    String poolerAddress = pooler.address().toString();
     try {
       List<Database> databases = console().databases();
       List<ClientProblem> problems = new ArrayList<>(configurationProblems(databases));
@@ -97,7 +97,7 @@ final class PoolerProbe {
               && databases.stream().allMatch(it -> it.connections() == 0);
       if ((stalled || console().reportsState()) && console().isGloballyPaused()) {
         paused = true;
-        problems.add(new ClientProblem(Cause.POOLER_PAUSED, address, GLOBAL_PAUSE_MESSAGE));
+        problems.add(new ClientProblem(Cause.POOLER_PAUSED, poolerAddress, GLOBAL_PAUSE_MESSAGE));
       }
       Node primary = context.primary(cluster).orElse(null);
       if (primary != null
@@ -107,7 +107,7 @@ final class PoolerProbe {
         routeProblem(primary, databases).ifPresent(problems::add);
       }
       return new PoolerStatus(
-          address,
+          poolerAddress,
           pooler.databases(),
           paused,
           clients.active(),
@@ -117,7 +117,7 @@ final class PoolerProbe {
     } catch (SQLException error) {
       disconnect();
       return new PoolerStatus(
-          address,
+          poolerAddress,
           pooler.databases(),
           false,
           null,
@@ -125,24 +125,24 @@ final class PoolerProbe {
           null,
           List.of(
               new ClientProblem(
-                  Cause.POOLER_UNAVAILABLE, address, RoutingContext.describe(error))));
+                  Cause.POOLER_UNAVAILABLE, poolerAddress, RoutingContext.describe(error))));
     }
   }
 
   private Optional<ClientProblem> routeProblem(Node primary, List<Database> databases) {
-    Duration interval = primary.equals(routedNode) ? ROUTE_TEST_INTERVAL : ROUTE_RETRY_INTERVAL;
-    boolean due =
-        pooler.configFile() != null || context.hasPassed(routeTestedNanos + interval.toNanos());
-    if (due ? routesTo(primary, databases) : primary.equals(routedNode)) {
+    Duration testInterval = primary.equals(routedNode) ? ROUTE_TEST_INTERVAL : ROUTE_RETRY_INTERVAL;
+    boolean testDue =
+        pooler.configFile() != null || context.hasPassed(routeTestedNanos + testInterval.toNanos());
+    if (testDue ? routesTo(primary, databases) : primary.equals(routedNode)) {
       return Optional.empty();
     }
-    String address = pooler.address().toString();
+    String poolerAddress = pooler.address().toString();
     return Optional.of(
         routeError != null
-            ? new ClientProblem(Cause.POOLER_UNVERIFIED, address, routeError)
+            ? new ClientProblem(Cause.POOLER_UNVERIFIED, poolerAddress, routeError)
             : new ClientProblem(
                 Cause.POOLER_MISROUTED,
-                address,
+                poolerAddress,
                 "it leads to "
                     + (routedNode == null
                         ? "a server that is not in the inventory"
@@ -163,7 +163,7 @@ final class PoolerProbe {
     try {
       for (Database database : databases) {
         if (testedRoutes.add(database.host() + ":" + database.port())) {
-          routedNode = destination(database).orElse(null);
+          routedNode = findDestination(database).orElse(null);
           if (!node.equals(routedNode)) {
             return false;
           }
@@ -181,26 +181,26 @@ final class PoolerProbe {
    * Behind a proxy, the start time identifies a server. It needs no privilege and is independent of
    * address translation.
    */
-  private Optional<Node> destination(Database database) throws SQLException {
-    Optional<Node> directNode = nodes().stream().filter(database::pointsAt).findFirst();
+  private Optional<Node> findDestination(Database database) throws SQLException {
+    Optional<Node> directNode = clusterNodes().stream().filter(database::pointsAt).findFirst();
     if (directNode.isPresent() || pooler.configFile() != null) {
       return directNode;
     }
-    HostPort proxy =
+    HostPort proxyAddress =
         PoolerRules.proxy(pooler, database)
             .orElseThrow(() ->
                 new SQLException(
                     "it connects to %s:%d; declare that address as its proxy"
                         .formatted(database.host(), database.port())));
-    try (Connection server =
+    try (Connection serverConnection =
         PgBouncerConsole.connect(
-            proxy,
+            proxyAddress,
             new Credentials(pooler.user(), password, database.target()),
             context.inventory().tls(),
             Map.of())) {
       Instant startTime =
           Sql.one(
-              server,
+              serverConnection,
               "select pg_catalog.pg_postmaster_start_time()",
               row -> row.getObject(1, OffsetDateTime.class).toInstant());
       return context.nodes(cluster).stream()
@@ -211,7 +211,7 @@ final class PoolerProbe {
     }
   }
 
-  private List<Node> nodes() {
+  private List<Node> clusterNodes() {
     return context.inventory().cluster(cluster).map(Cluster::nodes).orElse(List.of());
   }
 }

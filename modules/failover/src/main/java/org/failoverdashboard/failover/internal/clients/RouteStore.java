@@ -25,12 +25,12 @@ public final class RouteStore {
    */
   record Route(NodeId primary, List<String> paused) {}
 
-  private final DataSource database;
+  private final DataSource dataSource;
   private final LeaderLease lease;
 
   @Inject
-  public RouteStore(DataSource database, LeaderLease lease) {
-    this.database = database;
+  public RouteStore(DataSource dataSource, LeaderLease lease) {
+    this.dataSource = dataSource;
     this.lease = lease;
   }
 
@@ -40,7 +40,7 @@ public final class RouteStore {
    */
   boolean isCurrent(ClusterId cluster, NodeId primary) throws SQLException {
     return Sql.one(
-        database,
+        dataSource,
         LeaseGuardedStatements.LEASE_HELD_CTE
             + "select exists (select from held, cluster where id = ? and primary_node = ?)",
         row -> row.getBoolean(1),
@@ -53,7 +53,7 @@ public final class RouteStore {
 
   Optional<Route> read(ClusterId cluster, HostPort pooler) throws SQLException {
     return Sql.list(
-            database,
+            dataSource,
             "select primary_node, paused from pooler_route where cluster_id = ? and pooler = ?",
             row ->
                 new Route(
@@ -66,9 +66,9 @@ public final class RouteStore {
   }
 
   void write(ClusterId cluster, HostPort pooler, Route route) throws SQLException {
-    int rows =
+    int updatedRows =
         Sql.update(
-            database,
+            dataSource,
             LeaseGuardedStatements.LEASE_HELD_CTE
                 + """
                 insert into pooler_route (cluster_id, pooler, primary_node, paused)
@@ -83,7 +83,7 @@ public final class RouteStore {
             pooler.toString(),
             route.primary().value(),
             String.join(",", route.paused()));
-    if (rows != 1) {
+    if (updatedRows != 1) {
       throw new SQLException("this instance is no longer the leader");
     }
   }
@@ -94,7 +94,7 @@ public final class RouteStore {
    */
   void delete(ClusterId cluster, HostPort pooler) throws SQLException {
     Sql.update(
-        database,
+        dataSource,
         "delete from pooler_route where cluster_id = ? and pooler = ? and paused = '{}'",
         cluster.value(),
         pooler.toString());

@@ -43,23 +43,23 @@ public final class CommandRunner {
 
     /** Returns the outcome, and the last output line of a failure. */
     public String summary() {
-      String line = output.substring(output.lastIndexOf('\n') + 1);
-      int length = Math.min(MAX_SUMMARY_LENGTH, line.codePointCount(0, line.length()));
-      return succeeded() || line.isEmpty()
+      String lastLine = output.substring(output.lastIndexOf('\n') + 1);
+      int length = Math.min(MAX_SUMMARY_LENGTH, lastLine.codePointCount(0, lastLine.length()));
+      return succeeded() || lastLine.isEmpty()
           ? outcome
-          : outcome + ": " + line.substring(0, line.offsetByCodePoints(0, length));
+          : outcome + ": " + lastLine.substring(0, lastLine.offsetByCodePoints(0, length));
     }
   }
 
   private final Time time;
   private final long startedNanos;
-  private final Consumer<byte[]> listener;
-  private final Duration grace;
-  private byte[] tail = new byte[0];
+  private final Consumer<byte[]> outputListener;
+  private final Duration gracePeriod;
+  private byte[] outputTail = new byte[0];
 
-  private CommandRunner(Time time, Consumer<byte[]> listener, Duration grace) {
-    this.listener = listener;
-    this.grace = grace;
+  private CommandRunner(Time time, Consumer<byte[]> outputListener, Duration gracePeriod) {
+    this.outputListener = outputListener;
+    this.gracePeriod = gracePeriod;
     this.time = time;
     this.startedNanos = time.nanoTime();
   }
@@ -79,79 +79,79 @@ public final class CommandRunner {
       List<String> arguments,
       Duration timeout,
       BooleanSupplier shouldContinue,
-      Consumer<byte[]> listener,
+      Consumer<byte[]> outputListener,
       Time time)
       throws InterruptedException {
-    return new CommandRunner(time, listener, CLEANUP_TIME)
+    return new CommandRunner(time, outputListener, CLEANUP_TIME)
         .execute(arguments, timeout, shouldContinue);
   }
 
   private Result execute(List<String> arguments, Duration timeout, BooleanSupplier shouldContinue)
       throws InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(arguments).redirectErrorStream(true);
-    builder.environment().keySet().removeIf(CommandRunner::isPrivate);
+    builder.environment().keySet().removeIf(CommandRunner::isPrivateVariable);
     try {
       return shouldContinue.getAsBoolean()
-          ? await(builder.start(), timeout, shouldContinue)
-          : result(null, CANCELED);
+          ? awaitExit(builder.start(), timeout, shouldContinue)
+          : buildResult(null, CANCELED);
     } catch (IOException e) {
-      return result(null, "could not be run: " + e.getMessage());
+      return buildResult(null, "could not be run: " + e.getMessage());
     }
   }
 
   /** The settings include passwords and keys, and the output is shown to users. */
-  private static boolean isPrivate(String variable) {
+  private static boolean isPrivateVariable(String variable) {
     return (variable.startsWith("FAILOVER_") || variable.startsWith("OTEL_"))
         && !variable.equals("FAILOVER_REJOIN_CONF");
   }
 
-  private Result await(Process process, Duration timeout, BooleanSupplier shouldContinue)
+  private Result awaitExit(Process process, Duration timeout, BooleanSupplier shouldContinue)
       throws IOException, InterruptedException {
     try {
       process.getOutputStream().close();
       while (!process.waitFor(POLL_INTERVAL)) {
-        read(process.getInputStream());
+        readOutput(process.getInputStream());
         if (!shouldContinue.getAsBoolean()) {
-          return result(null, CANCELED);
+          return buildResult(null, CANCELED);
         }
         if (time.nanoTime() - startedNanos >= timeout.toNanos()) {
-          return result(null, "timed out after " + UnitFormat.time(timeout));
+          return buildResult(null, "timed out after " + UnitFormat.time(timeout));
         }
       }
-      read(process.getInputStream());
-      return result(process.exitValue(), "exited with code " + process.exitValue());
+      readOutput(process.getInputStream());
+      return buildResult(process.exitValue(), "exited with code " + process.exitValue());
     } finally {
       if (process.isAlive()) {
-        stop(process);
+        stopProcessTree(process);
       }
     }
   }
 
   /** Never blocks, because a background child may keep the pipe open after the command exits. */
-  private void read(InputStream output) throws IOException {
+  private void readOutput(InputStream output) throws IOException {
     byte[] chunk = output.readNBytes(output.available());
-    listener.accept(chunk);
-    byte[] combined = Arrays.copyOf(tail, tail.length + chunk.length);
-    System.arraycopy(chunk, 0, combined, tail.length, chunk.length);
-    tail =
+    outputListener.accept(chunk);
+    byte[] combined = Arrays.copyOf(outputTail, outputTail.length + chunk.length);
+    System.arraycopy(chunk, 0, combined, outputTail.length, chunk.length);
+    outputTail =
         Arrays.copyOfRange(
             combined, Math.max(0, combined.length - MAX_OUTPUT_BYTES), combined.length);
   }
 
-  private Result result(@Nullable Integer exitCode, String outcome) {
+  private Result buildResult(@Nullable Integer exitCode, String outcome) {
     // PostgreSQL cannot store NUL, and other control characters would garble logs.
     String output =
-        new String(tail, StandardCharsets.UTF_8).replaceAll("[\\p{Cntrl}&&[^\n\t]]", "");
+        new String(outputTail, StandardCharsets.UTF_8).replaceAll("[\\p{Cntrl}&&[^\n\t]]", "");
     return new Result(
         exitCode, outcome, Duration.ofNanos(time.nanoTime() - startedNanos), output.strip());
   }
 
   /** Also stops the children, which could otherwise act after the failover has ended. */
-  private void stop(Process process) throws InterruptedException {
+  private void stopProcessTree(Process process) throws InterruptedException {
     List<ProcessHandle> tree = processTree(process.toHandle()).toList();
     tree.forEach(ProcessHandle::destroy);
     try {
-      long deadline = time.nanoTime() + grace.toNanos();
+      long deadline = time.nanoTime() + gracePeriod.toNanos();
       while (tree.stream().anyMatch(ProcessHandle::isAlive) && time.nanoTime() - deadline < 0) {
         time.sleep(POLL_INTERVAL);
       }

@@ -43,7 +43,7 @@ final class FenceTester {
 
   /** Starts the most overdue tests without waiting. An edited node counts as untested. */
   void startDueTests(List<Cluster> clusters) {
-    Set<Target> targets = clusters.stream().flatMap(this::targets).collect(Collectors.toSet());
+    Set<Target> targets = clusters.stream().flatMap(this::testTargets).collect(Collectors.toSet());
     outcomes.keySet().retainAll(targets);
     long now = time.nanoTime();
     targets.stream()
@@ -59,7 +59,7 @@ final class FenceTester {
   }
 
   Stream<String> errors(Cluster cluster) {
-    return targets(cluster)
+    return testTargets(cluster)
         .flatMap(target -> Stream.ofNullable(outcomes.get(target)))
         .flatMap(outcome -> Stream.ofNullable(outcome.error()));
   }
@@ -68,7 +68,7 @@ final class FenceTester {
     stopped = true;
   }
 
-  private Stream<Target> targets(Cluster cluster) {
+  private Stream<Target> testTargets(Cluster cluster) {
     return cluster.nodes().size() > 1 && settings.has(Hook.FENCE_TEST, cluster.name())
         ? cluster.nodes().stream()
             .filter(node -> !node.maintenance())
@@ -84,12 +84,12 @@ final class FenceTester {
   }
 
   private void runTest(Target target) {
-    Map<String, String> values = new HashMap<>(Hook.values("node", target.node()));
-    values.put("cluster", target.cluster());
+    Map<String, String> hookVariables = new HashMap<>(Hook.values("node", target.node()));
+    hookVariables.put("cluster", target.cluster());
     try {
       CommandRunner.Result result =
           CommandRunner.run(
-              settings.arguments(Hook.FENCE_TEST, target.cluster(), values),
+              settings.arguments(Hook.FENCE_TEST, target.cluster(), hookVariables),
               settings.timeout(Hook.FENCE_TEST, target.cluster()),
               () -> !stopped,
               time);

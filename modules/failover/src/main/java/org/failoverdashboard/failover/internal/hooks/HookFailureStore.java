@@ -41,24 +41,24 @@ final class HookFailureStore {
    */
   record Failure(ClusterId cluster, String hook, String message, boolean blocked) {}
 
-  private final DataSource database;
+  private final DataSource dataSource;
   private volatile Map<ClusterId, List<Failure>> recentFailures = Map.of();
 
-  HookFailureStore(DataSource database) {
-    this.database = database;
+  HookFailureStore(DataSource dataSource) {
+    this.dataSource = dataSource;
   }
 
   /**
    * @param error null clears the failure of an earlier attempt
    */
   void write(UUID failoverId, Hook hook, @Nullable String error) throws SQLException {
-    Sql.update(database, UPDATE_SQL, hook.name(), error, failoverId);
+    Sql.update(dataSource, UPDATE_SQL, hook.name(), error, failoverId);
   }
 
   void refresh() throws SQLException {
     recentFailures =
         Sql.list(
-                database,
+                dataSource,
                 SELECT_SQL,
                 row ->
                     new Failure(

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SingletonBean
 public final class HostAccessStore implements HostAccessService {
-  private static final UUID KEY_ID = new UUID(0, 1);
+  private static final UUID SSH_KEY_ID = new UUID(0, 1);
   private static final String VERSION_SQL =
       "select concat_ws(' ', count(*), sum(extract(epoch from updated_at)), (select sha256(sealed_key) from ssh_key)) from host_access";
   private static final String SAVE_SQL =
@@ -51,23 +51,23 @@ public final class HostAccessStore implements HostAccessService {
             host_keys = excluded.host_keys, updated_at = excluded.updated_at
       """;
 
-  private final DataSource database;
+  private final DataSource dataSource;
   private final SecretCipher cipher;
   private final AuditedDatabase audited;
   private final EventEmitter emitter;
   private final Time time;
-  private String version = "";
-  private volatile Map<NodeId, HostAccess> nodes = Map.of();
+  private String cachedVersion = "";
+  private volatile Map<NodeId, HostAccess> cachedAccess = Map.of();
   private volatile byte @Nullable [] encryptedKey;
 
   @Inject
   public HostAccessStore(
-      DataSource database,
+      DataSource dataSource,
       SecretCipher cipher,
       AuditedDatabase audited,
       EventEmitter emitter,
       Time time) {
-    this.database = database;
+    this.dataSource = dataSource;
     this.cipher = cipher;
     this.audited = audited;
     this.emitter = emitter;
@@ -76,9 +76,9 @@ public final class HostAccessStore implements HostAccessService {
 
   /** Reads the changes of all instances. */
   public synchronized void refresh() throws SQLException {
-    try (Connection connection = database.getConnection()) {
-      String current = Sql.one(connection, VERSION_SQL, row -> row.getString(1));
-      if (current.equals(version)) {
+    try (Connection connection = dataSource.getConnection()) {
+      String currentVersion = Sql.one(connection, VERSION_SQL, row -> row.getString(1));
+      if (currentVersion.equals(cachedVersion)) {
         return;
       }
       Map<NodeId, HostAccess> accessByNode = new HashMap<>();
@@ -92,14 +92,14 @@ public final class HostAccessStore implements HostAccessService {
                       row.getString(2), row.getInt(3), row.getString(4).lines().toList())));
       encryptedKey =
           Sql.first(connection, "select sealed_key from ssh_key", row -> row.getBytes(1));
-      nodes = Map.copyOf(accessByNode);
-      version = current;
+      cachedAccess = Map.copyOf(accessByNode);
+      cachedVersion = currentVersion;
     }
   }
 
   @Override
   public Optional<HostAccess> find(Node node) {
-    return Optional.ofNullable(nodes.get(node.id()));
+    return Optional.ofNullable(cachedAccess.get(node.id()));
   }
 
   @Override
@@ -117,18 +117,18 @@ public final class HostAccessStore implements HostAccessService {
             Map.of("node", node.name()));
     try {
       refresh();
-      if (Objects.equals(nodes.get(node.id()), access)) {
+      if (Objects.equals(cachedAccess.get(node.id()), access)) {
         return;
       }
-      UUID id = node.id().value();
-      audited.commit(connection -> save(connection, id, access), _ -> List.of(event));
+      UUID nodeId = node.id().value();
+      audited.commit(connection -> saveAccess(connection, nodeId, access), _ -> List.of(event));
       refresh();
     } catch (SQLException failure) {
       throw SqlErrors.translate(failure);
     }
   }
 
-  private static int save(Connection connection, UUID node, @Nullable HostAccess access)
+  private static int saveAccess(Connection connection, UUID node, @Nullable HostAccess access)
       throws SQLException {
     if (access == null) {
       return Sql.update(connection, "delete from host_access where node_id = ?", node);
@@ -142,7 +142,7 @@ public final class HostAccessStore implements HostAccessService {
     if (ciphertext == null) {
       throw new MissingSecretException("no SSH key is stored");
     }
-    return cipher.decrypt(KEY_ID, ciphertext);
+    return cipher.decrypt(SSH_KEY_ID, ciphertext);
   }
 
   @Override
@@ -159,7 +159,7 @@ public final class HostAccessStore implements HostAccessService {
 
   private void createKey() throws InterruptedException {
     try (PrivateDirectory directory = PrivateDirectory.create()) {
-      Path file = directory.path().resolve("key");
+      Path keyFile = directory.path().resolve("key");
       CommandRunner.Result result =
           CommandRunner.run(
               List.of(
@@ -172,7 +172,7 @@ public final class HostAccessStore implements HostAccessService {
                   "-C",
                   "failover-dashboard",
                   "-f",
-                  file.toString()),
+                  keyFile.toString()),
               Duration.ofSeconds(20),
               () -> true,
               time);
@@ -183,11 +183,11 @@ public final class HostAccessStore implements HostAccessService {
                 + result.summary()
                 + ". Install the OpenSSH client on every Failover Dashboard host.");
       }
-      String publicKey = Files.readString(file.resolveSibling("key.pub")).strip();
-      byte[] ciphertext = cipher.encrypt(KEY_ID, Files.readString(file));
+      String publicKey = Files.readString(keyFile.resolveSibling("key.pub")).strip();
+      byte[] ciphertext = cipher.encrypt(SSH_KEY_ID, Files.readString(keyFile));
       audited.update(
           "insert into ssh_key values (?, ?, ?) on conflict do nothing",
-          KEY_ID,
+          SSH_KEY_ID,
           publicKey,
           ciphertext);
     } catch (IOException failure) {

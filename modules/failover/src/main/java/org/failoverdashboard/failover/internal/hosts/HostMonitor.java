@@ -45,7 +45,7 @@ public final class HostMonitor {
   private static final Duration CHECK_INTERVAL = Duration.ofMinutes(2);
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(40);
   private static final Duration MAX_AGE = Duration.ofMinutes(15);
-  private static final Duration TIMEOUT = Duration.ofSeconds(12);
+  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(12);
   private static final int CONCURRENCY = 4;
   private static final int MAX_OUTPUT_BYTES = 200_000;
 
@@ -65,8 +65,8 @@ public final class HostMonitor {
   private final HostScript script;
   private final ThreadFactory threads;
   private final Time time;
-  private final Map<ClusterId, Outcome> outcomes = new ConcurrentHashMap<>();
-  private final Map<ClusterId, Lock> locks = new ConcurrentHashMap<>();
+  private final Map<ClusterId, Outcome> outcomesByCluster = new ConcurrentHashMap<>();
+  private final Map<ClusterId, Lock> checkLocks = new ConcurrentHashMap<>();
   private final Set<ClusterId> runningClusters = ConcurrentHashMap.newKeySet();
 
   @Inject
@@ -103,14 +103,14 @@ public final class HostMonitor {
   /** Starts the most overdue checks without waiting. */
   public void startDue(List<ClusterObservations> clusters) {
     Set<ClusterId> ids = clusters.stream().map(it -> it.cluster().id()).collect(Collectors.toSet());
-    outcomes.keySet().retainAll(ids);
-    locks.keySet().retainAll(ids);
-    Map<ClusterId, Outcome> last = Map.copyOf(outcomes);
+    outcomesByCluster.keySet().retainAll(ids);
+    checkLocks.keySet().retainAll(ids);
+    Map<ClusterId, Outcome> lastOutcomes = Map.copyOf(outcomesByCluster);
     clusters.stream()
-        .filter(this::isDue)
+        .filter(this::isCheckDue)
         .sorted(
             Comparator.comparingLong(it ->
-                Optional.ofNullable(last.get(it.cluster().id()))
+                Optional.ofNullable(lastOutcomes.get(it.cluster().id()))
                     .map(Outcome::startNanos)
                     .orElse(Long.MIN_VALUE)))
         .limit(Math.max(0, CONCURRENCY - runningClusters.size()))
@@ -124,7 +124,7 @@ public final class HostMonitor {
       return List.of();
     }
     long requestedNanos = time.nanoTime();
-    Lock lock = locks.computeIfAbsent(cluster.cluster().id(), _ -> new ReentrantLock());
+    Lock lock = checkLocks.computeIfAbsent(cluster.cluster().id(), _ -> new ReentrantLock());
     lock.lockInterruptibly();
     try {
       Optional<Outcome> sharedOutcome =
@@ -132,7 +132,7 @@ public final class HostMonitor {
       if (sharedOutcome.isPresent()) {
         return sharedOutcome.get().checks();
       }
-      long start = time.nanoTime();
+      long startNanos = time.nanoTime();
       List<HostCheck> checks =
           new VirtualThreadExecutor(threads)
                   .begin(topology.access().keySet(), node -> checkHost(node, topology))
@@ -141,7 +141,7 @@ public final class HostMonitor {
                   .stream()
                   .flatMap(List::stream)
                   .toList();
-      outcomes.put(cluster.cluster().id(), new Outcome(topology, start, checks));
+      outcomesByCluster.put(cluster.cluster().id(), new Outcome(topology, startNanos, checks));
       return checks;
     } finally {
       lock.unlock();
@@ -159,14 +159,14 @@ public final class HostMonitor {
         script.run(
             node,
             report.scriptArguments(),
-            TIMEOUT,
+            CHECK_TIMEOUT,
             () -> output.size() < MAX_OUTPUT_BYTES,
             output::writeBytes);
     return report.parseChecks(result, output.toString(StandardCharsets.UTF_8));
   }
 
   /** No check starts during an outage, when it could take a WAL sender that a standby needs. */
-  private boolean isDue(ClusterObservations cluster) {
+  private boolean isCheckDue(ClusterObservations cluster) {
     return cluster.cluster().nodes().stream().anyMatch(node -> script.access(node).isPresent())
         && !runningClusters.contains(cluster.cluster().id())
         && cluster.primary().filter(NodeObservations::acceptsWrites).isPresent()
@@ -197,7 +197,7 @@ public final class HostMonitor {
   }
 
   private Optional<Outcome> currentOutcome(ClusterObservations cluster) {
-    return Optional.ofNullable(outcomes.get(cluster.cluster().id()))
+    return Optional.ofNullable(outcomesByCluster.get(cluster.cluster().id()))
         .filter(it -> it.topology().equals(topology(cluster)));
   }
 

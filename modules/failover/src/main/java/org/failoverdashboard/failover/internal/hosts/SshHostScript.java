@@ -57,19 +57,19 @@ public record SshHostScript(HostAccessStore store, Time time) implements HostScr
       return launchFailure("the node has no host access");
     }
     try (PrivateDirectory directory = PrivateDirectory.create()) {
-      Path key = directory.writePrivateFile(store.privateKey());
-      Path knownHosts =
+      Path privateKeyFile = directory.writePrivateFile(store.privateKey());
+      Path knownHostsFile =
           directory.writePrivateFile(
               access.hostKeys().stream()
                   .map(hostKey -> HOST_ALIAS + " " + hostKey + "\n")
                   .collect(Collectors.joining()));
       // A configuration file could add an unrestricted key, or reuse an open connection.
       List<String> command =
-          new ArrayList<>(List.of("ssh", "-T", "-F", "/dev/null", "-i", key.toString()));
+          new ArrayList<>(List.of("ssh", "-T", "-F", "/dev/null", "-i", privateKeyFile.toString()));
       SSH_OPTIONS.forEach(option -> command.add("-o" + option));
       command.addAll(
           List.of(
-              "-oUserKnownHostsFile=\"" + knownHosts + "\"",
+              "-oUserKnownHostsFile=\"" + knownHostsFile + "\"",
               "-l" + access.user(),
               "-p" + access.port(),
               "--",

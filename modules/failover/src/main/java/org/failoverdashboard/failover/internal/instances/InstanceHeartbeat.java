@@ -64,32 +64,32 @@ public final class InstanceHeartbeat implements InstanceRegistry {
 
   private record Reading(List<RunningInstance> observers, long atNanos) {}
 
-  private final DataSource database;
+  private final DataSource dataSource;
   private final UUID runId;
-  private final String name;
+  private final String instanceName;
   private final @Nullable String region;
   private final Time time;
-  private volatile Reading last;
-  private long slowQueries = LATENCY_SAMPLES;
+  private volatile Reading lastReading;
+  private long slowQueryCount = LATENCY_SAMPLES;
 
   /**
    * @param region this instance's region code; null if not configured
    */
   public InstanceHeartbeat(
-      DataSource database, UUID runId, String name, @Nullable String region, Time time) {
-    this.database = database;
+      DataSource dataSource, UUID runId, String instanceName, @Nullable String region, Time time) {
+    this.dataSource = dataSource;
     this.runId = runId;
-    this.name = name;
+    this.instanceName = instanceName;
     this.region = region;
     this.time = time;
-    this.last = new Reading(List.of(), time.nanoTime());
+    this.lastReading = new Reading(List.of(), time.nanoTime());
   }
 
   @Override
   public List<RunningInstance> all() {
-    Reading reading = last;
-    Duration elapsed = Duration.ofNanos(time.nanoTime() - reading.atNanos());
-    boolean current = elapsed.compareTo(LeaderLease.TTL) < 0;
+    Reading reading = lastReading;
+    Duration readingAge = Duration.ofNanos(time.nanoTime() - reading.atNanos());
+    boolean readingFresh = readingAge.compareTo(LeaderLease.TTL) < 0;
     return reading.observers().stream()
         .map(it ->
             new RunningInstance(
@@ -97,8 +97,8 @@ public final class InstanceHeartbeat implements InstanceRegistry {
                 it.run(),
                 it.here(),
                 it.startedAt(),
-                it.age().plus(elapsed),
-                it.leads() && current,
+                it.age().plus(readingAge),
+                it.leads() && readingFresh,
                 it.region(),
                 it.nearControlPrimary(),
                 it.stallReason()))
@@ -108,32 +108,32 @@ public final class InstanceHeartbeat implements InstanceRegistry {
 
   /** Writes the heartbeat and reads all instances. */
   public void renew() throws SQLException {
-    try (Connection connection = database.getConnection()) {
+    try (Connection connection = dataSource.getConnection()) {
       Sql.update(
           connection,
           HEARTBEAT_SQL,
           RETENTION.toMillis(),
-          name,
+          instanceName,
           runId,
           REPLACED_AFTER.toMillis(),
           runId,
           region,
-          slowQueries < LATENCY_SAMPLES,
-          name);
+          slowQueryCount < LATENCY_SAMPLES,
+          instanceName);
       long startNanos = time.nanoTime();
-      last =
+      lastReading =
           new Reading(
               List.copyOf(Sql.list(connection, SELECT_SQL, this::readInstance, LeaderLease.NAME)),
               startNanos);
-      slowQueries =
-          time.nanoTime() - startNanos < SAME_REGION_LATENCY.toNanos() ? 0 : slowQueries + 1;
+      slowQueryCount =
+          time.nanoTime() - startNanos < SAME_REGION_LATENCY.toNanos() ? 0 : slowQueryCount + 1;
     }
   }
 
   /** Records the watchdog's finding, for which the leader instance raises an alert. */
   public void reportStall(String reason) throws SQLException {
     Sql.update(
-        database,
+        dataSource,
         "update observer set stall_reason = ?, stalled_at = clock_timestamp() where run = ?",
         reason,
         runId);
@@ -141,7 +141,7 @@ public final class InstanceHeartbeat implements InstanceRegistry {
 
   /** Deregisters this instance at shutdown. */
   public void deregister() throws SQLException {
-    Sql.update(database, "delete from observer where run = ?", runId);
+    Sql.update(dataSource, "delete from observer where run = ?", runId);
   }
 
   private RunningInstance readInstance(ResultSet row) throws SQLException {

@@ -74,22 +74,22 @@ public final class JdbcVoteStore implements Voters {
   @Override
   public List<InstanceVote> castAndRead(ClusterId cluster, NodeId nodeId, Diagnosis diagnosis)
       throws FailoverLogException {
-    UUID id = cluster.value();
+    UUID clusterId = cluster.value();
     try {
       return Sql.list(
           database,
           CAST_AND_READ_SQL,
           row -> new InstanceVote(row.getString(1), Diagnosis.Kind.valueOf(row.getString(2))),
-          id,
+          clusterId,
           instanceName,
           nodeId.value(),
           diagnosis.kind().name(),
-          id,
+          clusterId,
           instanceName,
           nodeId.value(),
           MAX_VOTE_AGE.toMillis());
     } catch (SQLException failure) {
-      throw unavailable(failure);
+      throw unavailableError(failure);
     }
   }
 
@@ -104,7 +104,7 @@ public final class JdbcVoteStore implements Voters {
               instanceName,
               MAX_VOTE_AGE.toMillis()));
     } catch (SQLException failure) {
-      throw unavailable(failure);
+      throw unavailableError(failure);
     }
   }
 
@@ -118,7 +118,7 @@ public final class JdbcVoteStore implements Voters {
                 row.getString(1), row.getString(2), row.getBoolean(3)));
   }
 
-  private static FailoverLogException unavailable(SQLException failure) {
+  private static FailoverLogException unavailableError(SQLException failure) {
     String message = String.valueOf(failure.getMessage());
     return new FailoverLogException(FailoverLogException.Kind.UNAVAILABLE, message, failure);
   }

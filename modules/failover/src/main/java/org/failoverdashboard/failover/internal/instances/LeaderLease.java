@@ -46,40 +46,40 @@ public final class LeaderLease extends LocalLeaseState {
       select token from renewed union all select token from acquired
       """;
 
-  private final DataSource database;
-  private final String holder;
+  private final DataSource dataSource;
+  private final String holderName;
   private final Time time;
 
   /**
-   * @param holder unique to this run of this instance
+   * @param holderName unique to this run of this instance
    */
-  public LeaderLease(DataSource database, String holder, Time time) {
-    this(database, holder, time, TTL);
+  public LeaderLease(DataSource dataSource, String holderName, Time time) {
+    this(dataSource, holderName, time, TTL);
   }
 
-  public LeaderLease(DataSource database, String holder, Time time, Duration ttl) {
+  public LeaderLease(DataSource dataSource, String holderName, Time time, Duration ttl) {
     super(time, ttl);
-    this.database = database;
-    this.holder = holder;
+    this.dataSource = dataSource;
+    this.holderName = holderName;
     this.time = time;
   }
 
   public String holder() {
-    return holder;
+    return holderName;
   }
 
   /** Takes the lease or holds it longer. */
   public void renew() throws SQLException {
     long startNanos = time.nanoTime();
-    List<Long> tokens =
-        Sql.list(database, RENEW_SQL, row -> row.getLong(1), NAME, holder, ttl.toMillis());
-    recordRenewal(startNanos, tokens.isEmpty() ? 0 : tokens.getFirst());
+    List<Long> leaseTokens =
+        Sql.list(dataSource, RENEW_SQL, row -> row.getLong(1), NAME, holderName, ttl.toMillis());
+    recordRenewal(startNanos, leaseTokens.isEmpty() ? 0 : leaseTokens.getFirst());
   }
 
   /** Releases the lease, so that another instance can take it at once. */
   public void release() throws SQLException {
     recordRenewal(time.nanoTime(), 0);
     String sql = "update lease set expires_at = clock_timestamp() where name = ? and holder = ?";
-    Sql.update(database, sql, NAME, holder);
+    Sql.update(dataSource, sql, NAME, holderName);
   }
 }

@@ -34,7 +34,7 @@ public final class CloudNativePgClient implements ManagerClient {
   private static final String APPLY_QUERY =
       "?fieldManager=failover-dashboard&fieldValidation=Strict";
   private static final String DRY_RUN_QUERY = APPLY_QUERY + "&dryRun=All";
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_ATTEMPTS = 3;
 
   private final Inventory inventory;
@@ -47,7 +47,7 @@ public final class CloudNativePgClient implements ManagerClient {
       @Setting.Value(Setting.KUBERNETES_DIRECTORY) Optional<String> directory,
       Time time) {
     this.inventory = inventory;
-    this.api = new KubernetesApi(directory.map(Path::of), TIMEOUT);
+    this.api = new KubernetesApi(directory.map(Path::of), REQUEST_TIMEOUT);
     this.time = time;
   }
 
@@ -69,13 +69,13 @@ public final class CloudNativePgClient implements ManagerClient {
     try {
       send(cluster, STATUS_PATH + DRY_RUN_QUERY, Map.of());
       CloudNativePgResource resource = readResource(cluster);
-      return resource.status(cluster, resource.isDistributed() ? specError(cluster) : null);
+      return resource.status(cluster, resource.isDistributed() ? findSpecError(cluster) : null);
     } catch (RequestException failure) {
       return ManagerStatus.unresponsive(FailoverManager.CLOUDNATIVEPG, failure.reason);
     }
   }
 
-  private @Nullable String specError(Cluster cluster) throws InterruptedException {
+  private @Nullable String findSpecError(Cluster cluster) throws InterruptedException {
     try {
       send(cluster, DRY_RUN_QUERY, Map.of());
       return null;
@@ -92,7 +92,7 @@ public final class CloudNativePgClient implements ManagerClient {
       ManagerStatus knownStatus,
       @Nullable Node target)
       throws InterruptedException {
-    String pod = knownStatus.member(Objects.requireNonNull(target)).orElseThrow().name();
+    String podName = knownStatus.member(Objects.requireNonNull(target)).orElseThrow().name();
     for (int attempt = 1; ; attempt++) {
       boolean requestSent = false;
       try {
@@ -105,8 +105,8 @@ public final class CloudNativePgClient implements ManagerClient {
               "the cluster changed after the safety checks; check its state and request the switchover again");
         }
         requestSent = true;
-        send(cluster, STATUS_PATH + APPLY_QUERY, resource.switchoverPatch(pod, time.now()));
-        return ManagerResponse.inProgress("the switchover to " + pod + " was requested");
+        send(cluster, STATUS_PATH + APPLY_QUERY, resource.switchoverPatch(podName, time.now()));
+        return ManagerResponse.inProgress("the switchover to " + podName + " was requested");
       } catch (RequestException failure) {
         if (requestSent && failure.kind == RequestException.Kind.UNKNOWN) {
           return ManagerResponse.inProgress(failure.reason);

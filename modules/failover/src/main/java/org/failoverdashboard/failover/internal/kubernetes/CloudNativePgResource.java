@@ -58,18 +58,18 @@ record CloudNativePgResource(JsonNode json) {
    */
   ManagerStatus status(Cluster cluster, @Nullable String specError) {
     List<Member> members =
-        textsAt("/status/instanceNames").stream().map(pod -> member(pod, cluster)).toList();
+        textsAt("/status/instanceNames").stream().map(pod -> toMember(pod, cluster)).toList();
     return new ManagerStatus(
         isPaused(),
         members,
         null,
-        blocker(),
+        findBlocker(),
         FailoverManager.CLOUDNATIVEPG,
         isDistributed() ? topology(specError) : null);
   }
 
-  private Member member(String pod, Cluster cluster) {
-    String leader = isReplica() ? "standby_leader" : "leader";
+  private Member toMember(String pod, Cluster cluster) {
+    String leaderRole = isReplica() ? "standby_leader" : "leader";
     String state =
         textsAt("/status/instancesStatus/healthy").contains(pod) ? "running" : "not ready";
     String ip = json.at("/status/instancesReportedState").path(pod).path("ip").asText();
@@ -81,22 +81,22 @@ record CloudNativePgResource(JsonNode json) {
             .orElse(null);
     return new Member(
         pod,
-        pod.equals(textAt("/status/currentPrimary")) ? leader : "replica",
+        pod.equals(textAt("/status/currentPrimary")) ? leaderRole : "replica",
         isFenced(pod) ? "fenced" : state,
         address,
         false);
   }
 
-  private @Nullable String blocker() {
+  private @Nullable String findBlocker() {
     String phase = textAt("/status/phase");
-    String target = textAt("/status/targetPrimary");
+    String targetPrimary = textAt("/status/targetPrimary");
     if (isPaused()) {
       return "CloudNativePG does not reconcile the cluster; remove the annotation cnpg.io/reconciliationLoop";
     }
-    if (!target.equals(textAt("/status/currentPrimary"))) {
+    if (!targetPrimary.equals(textAt("/status/currentPrimary"))) {
       return "CloudNativePG is already changing the primary; wait until it has finished";
     }
-    if (isFenced(target) || isDemoting()) {
+    if (isFenced(targetPrimary) || isDemoting()) {
       return "CloudNativePG has fenced the primary; check the annotation cnpg.io/fencedInstances";
     }
     return IDLE_PHASES.contains(phase)

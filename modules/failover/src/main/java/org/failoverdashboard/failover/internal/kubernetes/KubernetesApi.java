@@ -31,7 +31,7 @@ final class KubernetesApi {
   private static final int MAX_RESPONSE_BYTES = 4 << 20;
   private static final int MAX_MESSAGE_LENGTH = 400;
 
-  private final Optional<Path> directory;
+  private final Optional<Path> configDirectory;
   private final Duration timeout;
 
   /** By the content of {@code ca.crt}. */
@@ -64,8 +64,8 @@ final class KubernetesApi {
     }
   }
 
-  KubernetesApi(Optional<Path> directory, Duration timeout) {
-    this.directory = directory;
+  KubernetesApi(Optional<Path> configDirectory, Duration timeout) {
+    this.configDirectory = configDirectory;
     this.timeout = timeout;
   }
 
@@ -73,7 +73,7 @@ final class KubernetesApi {
   JsonNode send(String connectionName, String path, @Nullable Object patch)
       throws RequestException, InterruptedException {
     Path files =
-        directory
+        configDirectory
             .orElseThrow(() -> new RequestException(DIRECTORY_SETTING + " is not set"))
             .resolve(connectionName);
     HttpRequest.Builder request = newRequest(files, path).timeout(timeout);
@@ -84,19 +84,19 @@ final class KubernetesApi {
     }
     try {
       return parseBody(client(files.resolve("ca.crt")).send(request.build(), MAX_RESPONSE_BYTES));
-    } catch (HttpTimeoutException slow) {
+    } catch (HttpTimeoutException timeoutException) {
       throw new RequestException(
           RequestException.Kind.UNKNOWN,
           "the Kubernetes API did not respond within " + timeout.toSeconds() + " s",
-          slow);
-    } catch (IOException | IllegalArgumentException failed) {
+          timeoutException);
+    } catch (IOException | IllegalArgumentException failure) {
       throw new RequestException(
-          failed instanceof ConnectException
+          failure instanceof ConnectException
               ? RequestException.Kind.REJECTED
               : RequestException.Kind.UNKNOWN,
           "the connection to the Kubernetes API failed (%s); check server and ca.crt in %s"
-              .formatted(failed, files),
-          failed);
+              .formatted(failure, files),
+          failure);
     }
   }
 
@@ -106,19 +106,19 @@ final class KubernetesApi {
     if (!token.matches("\\p{Graph}+")) {
       throw new RequestException(files.resolve("token") + " must contain one bearer token");
     }
-    String server = readFile(files.resolve("server")).replaceFirst("/$", "");
+    String serverUrl = readFile(files.resolve("server")).replaceFirst("/$", "");
     String invalidUrlMessage =
         files.resolve("server") + " must contain a URL such as https://kubernetes.default.svc";
     // Plain HTTP is for kubectl proxy.
-    if (!server.matches("https://.+|http://127\\.0\\.0\\.1:\\d+")) {
+    if (!serverUrl.matches("https://.+|http://127\\.0\\.0\\.1:\\d+")) {
       throw new RequestException(invalidUrlMessage);
     }
     try {
-      return HttpRequest.newBuilder(URI.create(server + path))
+      return HttpRequest.newBuilder(URI.create(serverUrl + path))
           .header("Authorization", "Bearer " + token)
           .header("Accept", "application/json");
-    } catch (IllegalArgumentException invalidUrl) {
-      throw new RequestException(RequestException.Kind.REJECTED, invalidUrlMessage, invalidUrl);
+    } catch (IllegalArgumentException urlError) {
+      throw new RequestException(RequestException.Kind.REJECTED, invalidUrlMessage, urlError);
     }
   }
 

@@ -67,24 +67,24 @@ public final class LostTransactionStore implements LostTransactionService {
 
   private record Download(String cluster, LostRows rows) {}
 
-  private final DataSource database;
+  private final DataSource dataSource;
   private final SecretCipher cipher;
   private final AuditedDatabase audited;
   private final EventEmitter emitter;
-  private final Actor instance;
+  private final Actor instanceActor;
 
   @Inject
   public LostTransactionStore(
-      DataSource database,
+      DataSource dataSource,
       SecretCipher cipher,
       AuditedDatabase audited,
       EventEmitter emitter,
       @Setting.Value(Setting.INSTANCE) String instance) {
-    this.database = database;
+    this.dataSource = dataSource;
     this.cipher = cipher;
     this.audited = audited;
     this.emitter = emitter;
-    this.instance = Actor.observer(instance);
+    this.instanceActor = Actor.observer(instance);
   }
 
   /**
@@ -93,25 +93,25 @@ public final class LostTransactionStore implements LostTransactionService {
    * @throws IllegalArgumentException if the report is invalid
    */
   public void save(RejoinAction.Request rejoin, String lines) throws SQLException {
-    UUID incident = rejoin.incident();
-    if (incident == null) {
+    UUID incidentId = rejoin.incident();
+    if (incidentId == null) {
       return;
     }
     String node = rejoin.node().name();
     ScriptReport.Parts parts = ScriptReport.split(lines);
     LostTransactionReport report =
-        new ScriptReport(node, parts.summary(), isLossExcluded(incident)).report(true);
-    long count = report.transactionCount();
+        new ScriptReport(node, parts.summary(), isLossExcluded(incidentId)).report(true);
+    long transactionCount = report.transactionCount();
     UUID cluster = rejoin.cluster().id().value();
     if (Sql.update(
-            database,
+            dataSource,
             SAVE_SQL,
-            incident,
+            incidentId,
             node,
             cluster,
-            count,
+            transactionCount,
             parts.summary(),
-            encrypt(incident, parts.rows()))
+            encryptRows(incidentId, parts.rows()))
         == 0) {
       return;
     }
@@ -119,8 +119,8 @@ public final class LostTransactionStore implements LostTransactionService {
     emitter.write(
         rejoin.cluster().name(),
         "node.diverged_wal_saved",
-        instance,
-        incident,
+        instanceActor,
+        incidentId,
         "%s on %s; its diverged WAL is saved in %s on its host"
             .formatted(report.summary(), node, directory),
         Map.of(
@@ -131,55 +131,55 @@ public final class LostTransactionStore implements LostTransactionService {
             "bytes",
             report.saved().bytes(),
             "transactions",
-            count,
+            transactionCount,
             "complete",
             report.complete(),
             "loss_excluded",
             report.lossExcluded()));
   }
 
-  private byte @Nullable [] encrypt(UUID incident, String rows) {
+  private byte @Nullable [] encryptRows(UUID incidentId, String rows) {
     try {
-      return rows.isEmpty() ? null : cipher.encrypt(incident, rows);
+      return rows.isEmpty() ? null : cipher.encrypt(incidentId, rows);
     } catch (MissingSecretException _) {
       return null; // The report then says where the rows are.
     }
   }
 
   public void expireRows() throws SQLException {
-    Sql.update(database, EXPIRE_SQL);
+    Sql.update(dataSource, EXPIRE_SQL);
   }
 
   @Override
-  public List<LostTransactionReport> reports(UUID incident) {
-    boolean lossless = SqlErrors.unchecked(() -> isLossExcluded(incident));
+  public List<LostTransactionReport> reports(UUID incidentId) {
+    boolean lossless = SqlErrors.unchecked(() -> isLossExcluded(incidentId));
     return audited.list(
-        REPORTS_SQL, row -> readSummary(row, lossless).report(row.getBoolean(3)), incident);
+        REPORTS_SQL, row -> readSummary(row, lossless).report(row.getBoolean(3)), incidentId);
   }
 
   @Override
-  public Optional<LostRows> download(UUID incident, String table, Actor actor) {
-    boolean lossless = SqlErrors.unchecked(() -> isLossExcluded(incident));
+  public Optional<LostRows> download(UUID incidentId, String table, Actor actor) {
+    boolean lossless = SqlErrors.unchecked(() -> isLossExcluded(incidentId));
     Optional<Download> download =
         audited
-            .list(ROWS_SQL, row -> readDownload(row, incident, table, lossless), incident)
+            .list(ROWS_SQL, row -> readDownload(row, incidentId, table, lossless), incidentId)
             .stream()
             .flatMap(Optional::stream)
             .findFirst();
-    download.ifPresent(found -> auditDownload(incident, found, actor));
+    download.ifPresent(found -> auditDownload(incidentId, found, actor));
     return download.map(Download::rows);
   }
 
   private Optional<Download> readDownload(
-      ResultSet row, UUID incident, String table, boolean lossless) throws SQLException {
+      ResultSet row, UUID incidentId, String table, boolean lossless) throws SQLException {
     String cluster = row.getString(4);
     return readSummary(row, lossless)
-        .rows(table, cipher.decrypt(incident, row.getBytes(3)))
+        .rows(table, cipher.decrypt(incidentId, row.getBytes(3)))
         .map(rows -> new Download(cluster, rows));
   }
 
   /** Commits the event first, so that no download goes unrecorded. */
-  private void auditDownload(UUID incident, Download download, Actor actor) {
+  private void auditDownload(UUID incidentId, Download download, Actor actor) {
     LostRows rows = download.rows();
     String table = String.join(".", rows.database(), rows.schema(), rows.table());
     DomainEvent event =
@@ -189,15 +189,15 @@ public final class LostTransactionStore implements LostTransactionService {
             actor,
             "downloaded the %s rows of %s"
                 .formatted(rows.lossExcluded() ? "unacknowledged" : "lost", table),
-            Map.of("incident", incident.toString(), "table", table, "rows", rows.rows().size()));
+            Map.of("incident", incidentId.toString(), "table", table, "rows", rows.rows().size()));
     audited.commit(_ -> event, List::of);
   }
 
   /**
    * Stricter than the incident's flag: it is false if any role is known to commit asynchronously.
    */
-  private boolean isLossExcluded(UUID incident) throws SQLException {
-    return Sql.one(database, LOSS_EXCLUDED_SQL, row -> row.getBoolean(1), incident);
+  private boolean isLossExcluded(UUID incidentId) throws SQLException {
+    return Sql.one(dataSource, LOSS_EXCLUDED_SQL, row -> row.getBoolean(1), incidentId);
   }
 
   private static ScriptReport readSummary(ResultSet row, boolean lossless) throws SQLException {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * IllegalArgumentException} that never quotes row values.
  */
 public final class ScriptReport {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON_MAPPER = new ObjectMapper();
   private static final Map<String, String> GAP_MESSAGES =
       Map.of(
           "wal",
@@ -49,7 +49,7 @@ public final class ScriptReport {
   private final String node;
   private final boolean lossExcluded;
   private final Map<String, List<JsonNode>> linesByType;
-  private final Map<String, JsonNode> tables;
+  private final Map<String, JsonNode> tablesByFile;
 
   /**
    * @param lossExcluded whether the failover kept all acknowledged synchronous commits
@@ -62,7 +62,7 @@ public final class ScriptReport {
             .lines()
             .map(ScriptReport::parseLine)
             .collect(Collectors.groupingBy(line -> textField(line, "type")));
-    tables = linesByFile("table");
+    tablesByFile = linesByFile("table");
     if (linesOfType("begin").size() != 1) {
       throw new IllegalArgumentException("the report must have exactly one header");
     }
@@ -70,38 +70,39 @@ public final class ScriptReport {
 
   /** Separates the row values, and leaves their counts in the summary. */
   public static Parts split(String report) {
-    StringBuilder summary = new StringBuilder();
-    StringBuilder rows = new StringBuilder();
-    Map<String, Long> counts = new HashMap<>();
+    StringBuilder summaryLines = new StringBuilder();
+    StringBuilder rowLines = new StringBuilder();
+    Map<String, Long> rowCountsByFile = new HashMap<>();
     report
         .lines()
         .forEach(jsonLine -> {
           JsonNode line = parseLine(jsonLine);
           if (textField(line, "type").equals("row")) {
-            counts.merge(textField(line, "file"), 1L, Long::sum);
-            rows.append(line).append('\n');
+            rowCountsByFile.merge(textField(line, "file"), 1L, Long::sum);
+            rowLines.append(line).append('\n');
           } else {
-            summary.append(line).append('\n');
+            summaryLines.append(line).append('\n');
           }
         });
-    counts.forEach((file, count) ->
-        summary
+    rowCountsByFile.forEach((file, count) ->
+        summaryLines
             .append(
-                JSON.createObjectNode()
+                JSON_MAPPER
+                    .createObjectNode()
                     .put("type", "row_count")
                     .put("file", file)
                     .put("count", count))
             .append('\n'));
-    return new Parts(summary.toString(), rows.toString());
+    return new Parts(summaryLines.toString(), rowLines.toString());
   }
 
   /** Builds the report. It offers no rows unless {@code rowsStored} is set. */
   public LostTransactionReport report(boolean rowsStored) {
     JsonNode header = linesOfType("begin").getFirst();
-    Map<String, JsonNode> counts = rowsStored ? linesByFile("row_count") : Map.of();
+    Map<String, JsonNode> rowCountsByFile = rowsStored ? linesByFile("row_count") : Map.of();
     List<LostTransaction> transactions =
         linesOfType("transaction").stream().map(this::parseTransaction).toList();
-    long total =
+    long transactionCount =
         linesOfType("totals").stream()
             .mapToLong(line -> longField(line, "transactions"))
             .findFirst()
@@ -114,23 +115,23 @@ public final class ScriptReport {
             textField(header, "directory"),
             longField(header, "bytes"),
             header.path("days").asInt()),
-        total,
+        transactionCount,
         totalsByFile().values().stream()
-            .map(change -> parseTable(change, counts.get(textField(change, "file"))))
+            .map(change -> parseTable(change, rowCountsByFile.get(textField(change, "file"))))
             .toList(),
         transactions,
-        limitations(header, total, rowsStored),
+        limitations(header, transactionCount, rowsStored),
         isComplete(),
         hasAllRows(),
         lossExcluded,
-        formatHeadline(total));
+        formatHeadline(transactionCount));
   }
 
   /** After VACUUM FULL, the rows are in a file for which no change was counted. */
   private Map<String, JsonNode> totalsByFile() {
     Map<String, JsonNode> totals = new LinkedHashMap<>();
     Stream.concat(
-            linesOfType("totals").stream().flatMap(this::changes),
+            linesOfType("totals").stream().flatMap(this::tableChanges),
             linesOfType("row_count").stream())
         .forEach(line -> totals.putIfAbsent(textField(line, "file"), line));
     return totals;
@@ -146,7 +147,7 @@ public final class ScriptReport {
   private boolean hasAllRows() {
     return isComplete()
         && linesOfType("gap").isEmpty()
-        && (tracesRows() || tables.keySet().containsAll(totalsByFile().keySet()));
+        && (tracesRows() || tablesByFile.keySet().containsAll(totalsByFile().keySet()));
   }
 
   private boolean tracesRows() {
@@ -154,22 +155,22 @@ public final class ScriptReport {
   }
 
   private String formatHeadline(long total) {
-    String noun =
+    String transactionNoun =
         (lossExcluded ? " unacknowledged" : " lost")
             + (total == 1 ? " transaction" : " transactions");
     if (!isComplete()) {
       return (total == 0 ? "An unknown number of" : "At least " + total)
-          + noun
+          + transactionNoun
           + " (incomplete report)";
     }
     return (total == 0 ? "No" : Long.toString(total))
-        + noun
+        + transactionNoun
         + (hasAllRows() ? "" : " (incomplete downloads)");
   }
 
   /** Returns the rows of the table with that id, or empty if there are none. */
   public Optional<LostRows> rows(String id, String rowLines) {
-    return tables.values().stream()
+    return tablesByFile.values().stream()
         .filter(table -> tableId(table).equals(id))
         .findFirst()
         .map(table ->
@@ -177,9 +178,9 @@ public final class ScriptReport {
                 textField(table, "database"),
                 textField(table, "schema"),
                 textField(table, "name"),
-                elements(table, "columns").map(JsonNode::asText).toList(),
-                elements(table, "key").map(JsonNode::asText).toList(),
-                elements(table, "triggers").map(JsonNode::asText).toList(),
+                arrayElements(table, "columns").map(JsonNode::asText).toList(),
+                arrayElements(table, "key").map(JsonNode::asText).toList(),
+                arrayElements(table, "triggers").map(JsonNode::asText).toList(),
                 rowLines
                     .lines()
                     .map(ScriptReport::parseLine)
@@ -202,10 +203,10 @@ public final class ScriptReport {
     }
     JsonNode tableTotals = totalsByFile().getOrDefault(textField(table, "file"), table);
     String catalogTable = textField(table, "database") + ".pg_catalog.pg_class";
-    boolean replaced =
+    boolean rowsReplaced =
         longField(tableTotals, "deletes") > 0
-            || tables.keySet().stream().map(this::tableName).anyMatch(catalogTable::equals);
-    Origin insertOrigin = replaced ? Origin.REINSERTED : Origin.INSERTED;
+            || tablesByFile.keySet().stream().map(this::tableName).anyMatch(catalogTable::equals);
+    Origin insertOrigin = rowsReplaced ? Origin.REINSERTED : Origin.INSERTED;
     Origin updateOrigin = longField(tableTotals, "inserts") > 0 ? Origin.UNKNOWN : Origin.UPDATED;
     return line -> parseRow(line, line.path("updated").asBoolean() ? updateOrigin : insertOrigin);
   }
@@ -289,7 +290,7 @@ public final class ScriptReport {
           longField(line, "xid"),
           textField(line, "lsn"),
           Instant.parse(textField(line, "time")),
-          changes(line).map(this::parseChange).toList());
+          tableChanges(line).map(this::parseChange).toList());
     } catch (DateTimeParseException parseError) {
       throw new IllegalArgumentException("the report has an invalid commit time", parseError);
     }
@@ -304,28 +305,28 @@ public final class ScriptReport {
   }
 
   private LostTable parseTable(JsonNode change, @Nullable JsonNode rowCount) {
-    LostChange total = parseChange(change);
+    LostChange totalChange = parseChange(change);
     return new LostTable(
         tableId(change),
-        total.table(),
-        total.inserts(),
-        total.updates(),
-        total.deletes(),
+        totalChange.table(),
+        totalChange.inserts(),
+        totalChange.updates(),
+        totalChange.deletes(),
         rowCount == null ? 0 : longField(rowCount, "count"));
   }
 
   /** Skips TOAST tables, whose chunks belong to rows that are already counted. */
-  private Stream<JsonNode> changes(JsonNode line) {
-    return elements(line, "changes")
+  private Stream<JsonNode> tableChanges(JsonNode line) {
+    return arrayElements(line, "changes")
         .filter(change -> {
-          JsonNode table = tables.get(textField(change, "file"));
+          JsonNode table = tablesByFile.get(textField(change, "file"));
           return table == null || !textField(table, "schema").equals("pg_toast");
         });
   }
 
   /** A table that was later dropped, truncated or rewritten is known only by its file. */
   private String tableName(String file) {
-    JsonNode table = tables.get(file);
+    JsonNode table = tablesByFile.get(file);
     return table == null
         ? "unknown table (file " + file + ")"
         : Stream.of("database", "schema", "name")
@@ -348,7 +349,7 @@ public final class ScriptReport {
             Collectors.toMap(line -> textField(line, "file"), line -> line, (first, _) -> first));
   }
 
-  private static Stream<JsonNode> elements(JsonNode line, String field) {
+  private static Stream<JsonNode> arrayElements(JsonNode line, String field) {
     return StreamSupport.stream(line.path(field).spliterator(), false);
   }
 
@@ -362,7 +363,7 @@ public final class ScriptReport {
 
   private static JsonNode parseLine(String line) {
     try {
-      return JSON.readTree(line);
+      return JSON_MAPPER.readTree(line);
     } catch (JsonProcessingException _) {
       throw new IllegalArgumentException("the report has a line that is not valid JSON");
     }

@@ -51,7 +51,7 @@ final class CommandStep {
   private final JobContext context;
   private final JobRun run;
   private final StepAction action;
-  private final String name;
+  private final String nodeName;
   private final String cluster;
   private long lastPollNanos;
   private long primaryAliveNanos;
@@ -60,7 +60,7 @@ final class CommandStep {
     this.context = context;
     this.run = run;
     this.action = run.currentStep().action();
-    this.name = run.currentStep().node();
+    this.nodeName = run.currentStep().node();
     this.cluster = run.storedJob().job().cluster();
     this.lastPollNanos = context.time().nanoTime();
     this.primaryAliveNanos = lastPollNanos;
@@ -68,7 +68,7 @@ final class CommandStep {
 
   void execute() throws InterruptedException {
     if (run.currentStep().state() == StepState.PENDING) {
-      run.await(JobRun.READY_TIMEOUT, this::blocker);
+      run.await(JobRun.READY_TIMEOUT, this::findBlocker);
       if (action != StepAction.REBUILD && !prepareRestart()) {
         run.recordOutput("Skipped, because no restart is pending.");
         return;
@@ -85,25 +85,25 @@ final class CommandStep {
   /** Returns false if the node no longer needs a restart, as after a rejoin. */
   private boolean prepareRestart() throws InterruptedException {
     run.awaitCatchUp(
-        timeout(),
-        node -> !node.maintenance() && !(run.progress().retry() && node.name().equals(name)));
-    Inspection node = run.checkSettings().get(name);
+        commandTimeout(),
+        node -> !node.maintenance() && !(run.progress().retry() && node.name().equals(nodeName)));
+    Inspection node = run.checkSettings().get(nodeName);
     return !run.storedJob().request().pendingOnly()
         || run.progress().retry()
         || node == null
         || !node.version().pendingRestart().isEmpty();
   }
 
-  private Optional<String> blocker(ClusterObservations observations) {
+  private Optional<String> findBlocker(ClusterObservations observations) {
     NodeObservations node = run.stepNode(observations);
     if (action != StepAction.REBUILD
         && node.node().maintenance()
         && !MaintenanceJob.holds(node.node())) {
       throw new StepException(
-          "A user has put " + name + " in maintenance. End it, then resume the job.");
+          "A user has put " + nodeName + " in maintenance. End it, then resume the job.");
     }
     if (context.snapshots().rejoining().contains(node.node().id())) {
-      return Optional.of("The rejoin command is already running for " + name + ".");
+      return Optional.of("The rejoin command is already running for " + nodeName + ".");
     }
     return run.blocker(observations)
         .or(() ->
@@ -115,7 +115,7 @@ final class CommandStep {
   private void startMaintenance() throws InterruptedException {
     if (!run.stepNode(run.observe().observations()).node().maintenance()) {
       context.edit(
-          new InventoryEdit.Maintenance(cluster, name, true, run.currentStep().description()),
+          new InventoryEdit.Maintenance(cluster, nodeName, true, run.currentStep().description()),
           MaintenanceJob.ACTOR);
     }
     // Only now can no failover or switchover choose the node, so the blockers are checked again.
@@ -124,12 +124,12 @@ final class CommandStep {
         observations -> {
           NodeObservations node = run.stepNode(observations);
           if (!node.node().maintenance()) {
-            return Optional.of(name + " is not in maintenance yet.");
+            return Optional.of(nodeName + " is not in maintenance yet.");
           }
           return action != StepAction.RESTART_PRIMARY
                   && MaintenanceRules.awaitsRemovalFromQuorum(observations, node)
-              ? Optional.of(name + " is still a synchronous standby.")
-              : blocker(observations);
+              ? Optional.of(nodeName + " is still a synchronous standby.")
+              : findBlocker(observations);
         });
   }
 
@@ -145,9 +145,9 @@ final class CommandStep {
           run.progress()
               .withServerStart(node.lastKnown().map(ServerState::startedAt).orElse(null)));
       if (action == StepAction.REBUILD) {
-        rebuild(observations, node);
+        rebuildNode(observations, node);
       } else {
-        restart(node.node());
+        restartNode(node.node());
       }
     } catch (NodeOperationException pauseFailure) {
       throw new StepException("The poolers could not be paused: " + pauseFailure.reason() + ".");
@@ -159,26 +159,26 @@ final class CommandStep {
   }
 
   /** A configured command comes first, because it may also install packages. */
-  private void restart(Node node) throws InterruptedException {
-    Map<String, String> values = new HashMap<>(Hook.values("node", node));
-    values.put("cluster", cluster);
+  private void restartNode(Node node) throws InterruptedException {
+    Map<String, String> hookVariables = new HashMap<>(Hook.values("node", node));
+    hookVariables.put("cluster", cluster);
     CommandRunner.Result result =
         context.commands().has(Hook.RESTART, cluster)
             ? CommandRunner.run(
-                context.commands().arguments(Hook.RESTART, cluster, values),
-                timeout(),
+                context.commands().arguments(Hook.RESTART, cluster, hookVariables),
+                commandTimeout(),
                 this::pollWhileRunning,
                 context.time())
             : context
                 .hostScript()
-                .run(node, List.of("restart"), timeout(), this::pollWhileRunning, _ -> {});
+                .run(node, List.of("restart"), commandTimeout(), this::pollWhileRunning, _ -> {});
     run.recordOutput(result.output());
     if (!result.succeeded()) {
       throw new StepException("The restart command " + result.summary());
     }
   }
 
-  private void rebuild(ClusterObservations observations, NodeObservations node)
+  private void rebuildNode(ClusterObservations observations, NodeObservations node)
       throws InterruptedException {
     RejoinAction.Result result =
         context
@@ -239,7 +239,7 @@ final class CommandStep {
           run.observe()
               .observations()
               .primary()
-              .flatMap(it -> context.inspector().copyProgress(it.node(), elapsed()));
+              .flatMap(it -> context.inspector().copyProgress(it.node(), stepElapsed()));
       run.reportProgress(
           copy.map(CommandStep::describeProgress).orElse("the rejoin command is running."),
           copy.orElse(null));
@@ -247,24 +247,24 @@ final class CommandStep {
   }
 
   private static String describeProgress(CopyProgress copy) {
-    Long total = copy.bytesTotal();
+    Long totalBytes = copy.bytesTotal();
     return "%s, copied %s%s."
         .formatted(
             copy.phase(),
             UnitFormat.bytes(copy.bytesDone()),
-            total == null ? "" : " of " + UnitFormat.bytes(total));
+            totalBytes == null ? "" : " of " + UnitFormat.bytes(totalBytes));
   }
 
   private void awaitEarlierCommand() throws InterruptedException {
     run.await(
-        Collections.max(List.of(START_TIMEOUT, timeout().minus(elapsed()))),
+        Collections.max(List.of(START_TIMEOUT, commandTimeout().minus(stepElapsed()))),
         observations -> {
           releaseForFailover();
           return hasRestarted(run.stepNode(observations))
               ? Optional.empty()
               : Optional.of(
                   "A previous leader instance started the command, and "
-                      + name
+                      + nodeName
                       + " has not restarted yet.");
         });
     run.recordOutput("The output and exit code are unknown, because the leader instance changed.");
@@ -273,14 +273,14 @@ final class CommandStep {
   private void verifyResult() throws InterruptedException {
     long endedNanos = context.time().nanoTime();
     run.await(
-        timeout(),
+        commandTimeout(),
         observations -> {
           NodeObservations node = run.stepNode(observations);
           if (node.respondedSince(endedNanos)) {
             if (!hasRestarted(node)) {
               throw new StepException(
                   "The command succeeded, but PostgreSQL on "
-                      + name
+                      + nodeName
                       + " was not restarted. Check the command.");
             }
             return Optional.empty();
@@ -291,23 +291,23 @@ final class CommandStep {
               && run.hasElapsed(endedNanos, START_TIMEOUT)) {
             throw new StepException(
                 "The command succeeded, but "
-                    + name
+                    + nodeName
                     + " "
                     + failure.description()
                     + ". Check its log.");
           }
-          return Optional.of(name + " " + failure.description() + ".");
+          return Optional.of(nodeName + " " + failure.description() + ".");
         });
     if (action == StepAction.RESTART_PRIMARY) {
       run.releaseNodes();
-      run.awaitCatchUp(timeout(), node -> !node.maintenance());
+      run.awaitCatchUp(commandTimeout(), node -> !node.maintenance());
       return;
     }
     NodeObservations node = run.stepNode(run.observe().observations());
     if (node.current().filter(it -> !it.inRecovery()).isPresent()) {
       // Ending the maintenance lets the supervisor fence it.
       throw new StepException(
-          name + " started as a primary. Check that the command keeps standby.signal.");
+          nodeName + " started as a primary. Check that the command keeps standby.signal.");
     }
     if (action == StepAction.REBUILD) {
       context
@@ -315,7 +315,7 @@ final class CommandStep {
           .restore(node.node(), run.observe().observations().primary().orElseThrow().node());
     }
     if (!MaintenanceRules.isDelayed(node)) {
-      run.awaitCatchUp(timeout(), it -> it.name().equals(name));
+      run.awaitCatchUp(commandTimeout(), it -> it.name().equals(nodeName));
     }
     if (action == StepAction.REBUILD) {
       context.releaseRebuiltNode(cluster, node.node());
@@ -328,12 +328,12 @@ final class CommandStep {
         .isPresent();
   }
 
-  private Duration elapsed() {
+  private Duration stepElapsed() {
     return Duration.between(
         Objects.requireNonNull(run.currentStep().startedAt()), context.time().now());
   }
 
-  private Duration timeout() {
+  private Duration commandTimeout() {
     return action == StepAction.REBUILD
         ? context.rejoin().limit()
         : context.commands().timeout(Hook.RESTART, cluster);

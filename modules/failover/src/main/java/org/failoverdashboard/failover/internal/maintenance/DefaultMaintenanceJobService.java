@@ -50,7 +50,7 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
 
   private final JobContext context;
   private final JobStore store;
-  private final Map<ClusterId, Versions> versions = new ConcurrentHashMap<>();
+  private final Map<ClusterId, Versions> versionsByCluster = new ConcurrentHashMap<>();
 
   @Inject
   public DefaultMaintenanceJobService(JobContext context) {
@@ -60,7 +60,7 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
 
   @Override
   public MaintenancePlan plan(String cluster, JobRequest request) {
-    return planNewJob(observe(cluster), request);
+    return planNewJob(observeCluster(cluster), request);
   }
 
   private MaintenancePlan planNewJob(ClusterObservations observations, JobRequest request) {
@@ -72,7 +72,7 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
   @Override
   public MaintenanceJob start(
       String cluster, JobRequest request, Actor actor, @Nullable String idempotencyKey) {
-    IdempotentRequest sender =
+    IdempotentRequest keyedRequest =
         new IdempotentRequest(
             actor,
             idempotencyKey,
@@ -80,44 +80,44 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
     return job(
         cluster,
         store
-            .findByIdempotencyKey(sender)
-            .orElseGet(() -> insert(observe(cluster), request, sender)));
+            .findByIdempotencyKey(keyedRequest)
+            .orElseGet(() -> insertJob(observeCluster(cluster), request, keyedRequest)));
   }
 
-  private UUID insert(
-      ClusterObservations observations, JobRequest request, IdempotentRequest sender) {
+  private UUID insertJob(
+      ClusterObservations observations, JobRequest request, IdempotentRequest keyedRequest) {
     List<JobStep> steps = requireSteps(planNewJob(observations, request));
     if (observations.primaryDataReplaced()) {
-      context.holdUntilRebuilt(observations, sender.by());
+      context.holdUntilRebuilt(observations, keyedRequest.by());
     }
     String primary = observations.primary().orElseThrow().node().name();
-    UUID id = context.emitter().newId();
+    UUID jobId = context.emitter().newId();
     DomainEvent event =
         context.createEvent(
             observations.cluster().name(),
             "cluster.job_requested",
-            id,
+            jobId,
             request.kind(),
-            sender.by(),
+            keyedRequest.by(),
             request.reason());
     JobProgress progress = JobProgress.initial(primary, primary, steps, false);
-    return store.insert(id, observations.cluster().id(), request, progress, sender, event)
-        ? id
-        : store.findByIdempotencyKey(sender).orElseThrow(() -> conflict(BUSY_MESSAGE));
+    return store.insert(jobId, observations.cluster().id(), request, progress, keyedRequest, event)
+        ? jobId
+        : store.findByIdempotencyKey(keyedRequest).orElseThrow(() -> conflict(BUSY_MESSAGE));
   }
 
   @Override
-  public MaintenanceJob cancel(String cluster, UUID id, Actor actor, @Nullable String reason) {
+  public MaintenanceJob cancel(String cluster, UUID jobId, Actor actor, @Nullable String reason) {
     DomainEvent event =
         context.createEvent(
             cluster,
             "cluster.job_cancel_requested",
-            id,
-            job(cluster, id).kind(),
+            jobId,
+            job(cluster, jobId).kind(),
             actor,
             ReasonValidator.required(reason));
-    store.cancel(id, event);
-    MaintenanceJob job = job(cluster, id);
+    store.cancel(jobId, event);
+    MaintenanceJob job = job(cluster, jobId);
     if (job.state() == JobState.COMPLETED) {
       throw conflict("The job is already complete.");
     }
@@ -125,13 +125,13 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
   }
 
   @Override
-  public MaintenanceJob resume(String cluster, UUID id, Actor actor, @Nullable String reason) {
-    StoredJob failedJob = requireJob(cluster, id);
+  public MaintenanceJob resume(String cluster, UUID jobId, Actor actor, @Nullable String reason) {
+    StoredJob failedJob = requireJob(cluster, jobId);
     DomainEvent event =
         context.createEvent(
             cluster,
             "cluster.job_resumed",
-            id,
+            jobId,
             failedJob.job().kind(),
             actor,
             ReasonValidator.required(reason));
@@ -141,7 +141,7 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
               + failedJob.job().state().name().toLowerCase(Locale.ROOT)
               + ".");
     }
-    ClusterObservations observations = observe(cluster);
+    ClusterObservations observations = observeCluster(cluster);
     JobPlanner.clusterBlocker(context, failedJob.job().kind(), observations)
         .ifPresent(blocker -> {
           throw conflict(blocker);
@@ -168,12 +168,12 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
         event)) {
       throw conflict(BUSY_MESSAGE);
     }
-    return job(cluster, id);
+    return job(cluster, jobId);
   }
 
   @Override
   public void retryRejoin(String cluster, String name, Actor actor, @Nullable String reason) {
-    ClusterObservations observations = observe(cluster);
+    ClusterObservations observations = observeCluster(cluster);
     Node node =
         observations
             .cluster()
@@ -200,8 +200,8 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
   }
 
   @Override
-  public MaintenanceJob job(String cluster, UUID id) {
-    return requireJob(cluster, id).job();
+  public MaintenanceJob job(String cluster, UUID jobId) {
+    return requireJob(cluster, jobId).job();
   }
 
   @Override
@@ -221,10 +221,10 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
       return List.of();
     }
     long now = context.time().nanoTime();
-    versions.values().removeIf(it -> now - it.readNanos() > VERSIONS_MAX_AGE.toNanos());
+    versionsByCluster.values().removeIf(it -> now - it.readNanos() > VERSIONS_MAX_AGE.toNanos());
     List<Optional<Instant>> startTimes =
         observations.nodes().stream().map(it -> it.current().map(ServerState::startedAt)).toList();
-    Versions cachedVersions = versions.get(observations.cluster().id());
+    Versions cachedVersions = versionsByCluster.get(observations.cluster().id());
     if (cachedVersions == null || !cachedVersions.serverStarts().equals(startTimes)) {
       cachedVersions =
           new Versions(
@@ -233,7 +233,7 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
               context.inspector().inspect(observations).values().stream()
                   .map(Inspection::version)
                   .toList());
-      versions.put(observations.cluster().id(), cachedVersions);
+      versionsByCluster.put(observations.cluster().id(), cachedVersions);
     }
     return cachedVersions.nodes();
   }
@@ -245,15 +245,15 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
     return plan.steps();
   }
 
-  private StoredJob requireJob(String cluster, UUID id) {
-    ClusterId owner = requireClusterId(cluster);
+  private StoredJob requireJob(String cluster, UUID jobId) {
+    ClusterId clusterId = requireClusterId(cluster);
     return store
-        .find(id)
-        .filter(it -> it.cluster().equals(owner))
-        .orElseThrow(() -> new NotInInventoryException(cluster + " has no job " + id + "."));
+        .find(jobId)
+        .filter(it -> it.cluster().equals(clusterId))
+        .orElseThrow(() -> new NotInInventoryException(cluster + " has no job " + jobId + "."));
   }
 
-  private ClusterObservations observe(String cluster) {
+  private ClusterObservations observeCluster(String cluster) {
     return context.observe(requireClusterId(cluster)).observations();
   }
 

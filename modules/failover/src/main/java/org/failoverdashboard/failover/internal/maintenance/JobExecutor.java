@@ -19,7 +19,7 @@ public final class JobExecutor {
   private final JobContext context;
   private final ThreadFactory threads;
   private final FailoverErrorLog errors;
-  private final Map<ClusterId, Worker> workers = new ConcurrentHashMap<>();
+  private final Map<ClusterId, Worker> workersByCluster = new ConcurrentHashMap<>();
 
   @Inject
   public JobExecutor(JobContext context, ThreadFactory threads, FailoverErrorLog errors) {
@@ -31,12 +31,12 @@ public final class JobExecutor {
   /** Starts missing workers and passes on cancellations. Called every second. */
   public void reconcile() {
     // Before the query, so that a job which ends in between is not started again.
-    workers.values().removeIf(it -> !it.thread().isAlive());
+    workersByCluster.values().removeIf(it -> !it.thread().isAlive());
     if (!context.leadership().leading()) {
       return;
     }
     for (StoredJob job : context.store().activeJobs()) {
-      JobRun run = workers.computeIfAbsent(job.cluster(), _ -> startWorker(job)).run();
+      JobRun run = workersByCluster.computeIfAbsent(job.cluster(), _ -> startWorker(job)).run();
       if (job.job().state() == JobState.CANCELING
           && run.storedJob().job().id().equals(job.job().id())) {
         run.cancel();
@@ -44,7 +44,7 @@ public final class JobExecutor {
     }
     // A former leader may have started a maintenance just after its job ended.
     context.inventory().clusters().stream()
-        .filter(it -> !workers.containsKey(it.id()))
+        .filter(it -> !workersByCluster.containsKey(it.id()))
         .forEach(context::releaseNodes);
   }
 

@@ -83,20 +83,20 @@ final class JobPlanner {
 
   /** Returns the configuration problems that the steps would run into. */
   static Stream<String> settingBlockers(
-      List<JobStep> steps, String primary, Map<String, Inspection> nodes) {
+      List<JobStep> steps, String primary, Map<String, Inspection> inspections) {
     return Stream.concat(
-        nodes.values().stream()
+        inspections.values().stream()
             .map(Inspection::version)
             .filter(it ->
                 it.error() != null
                     && (it.node().equals(primary)
                         || steps.stream().anyMatch(step -> step.node().equals(it.node()))))
             .map(it -> it.node() + ": " + it.error()),
-        RestartOrder.conflict(steps, primary, limits(nodes)).stream());
+        RestartOrder.conflict(steps, primary, collectLimits(inspections)).stream());
   }
 
-  private static List<Limit> limits(Map<String, Inspection> nodes) {
-    return nodes.values().stream().flatMap(it -> it.limits().stream()).toList();
+  private static List<Limit> collectLimits(Map<String, Inspection> inspections) {
+    return inspections.values().stream().flatMap(it -> it.limits().stream()).toList();
   }
 
   /**
@@ -192,9 +192,9 @@ final class JobPlanner {
   }
 
   private void planRestart(String primary, @Nullable JobProgress previousProgress) {
-    Map<String, Inspection> nodes = context.inspector().inspect(observations);
+    Map<String, Inspection> inspections = context.inspector().inspect(observations);
     List<String> nodesToRestart =
-        nodes.values().stream()
+        inspections.values().stream()
             .map(Inspection::version)
             .filter(it ->
                 !request.pendingOnly() || !it.pendingRestart().isEmpty() || it.error() != null)
@@ -212,7 +212,7 @@ final class JobPlanner {
     } else if (observations.primary().orElseThrow().node().maintenance()) {
       blockers.add("The primary is in maintenance. End the maintenance first.");
     } else if (request.inPlace()) {
-      steps.addAll(RestartOrder.inPlace(standbys, primary, limits(nodes)));
+      steps.addAll(RestartOrder.inPlace(standbys, primary, collectLimits(inspections)));
       warnings.add("Writes are interrupted while " + primary + " restarts.");
     } else {
       String target =
@@ -228,7 +228,7 @@ final class JobPlanner {
     if (request.switchBack() && !finalPrimary.equals(originalPrimary)) {
       steps.add(StepAction.SWITCHOVER.on(originalPrimary));
     }
-    settingBlockers(steps, primary, nodes).forEach(blockers::add);
+    settingBlockers(steps, primary, inspections).forEach(blockers::add);
     if (steps.isEmpty() && blockers.isEmpty()) {
       warnings.add("No node needs a restart.");
     }
@@ -238,19 +238,19 @@ final class JobPlanner {
   private List<String> checkStandbys(List<String> nodesToRestart) {
     List<String> standbys = new ArrayList<>();
     for (NodeObservations standby : observations.others()) {
-      String name = standby.node().name();
+      String standbyName = standby.node().name();
       if (standby.node().maintenance()) {
-        warnings.add(name + " is in maintenance and is skipped.");
+        warnings.add(standbyName + " is in maintenance and is skipped.");
         continue;
       }
       Optional<String> problem =
           MaintenanceRules.isDelayed(standby)
-              ? Optional.of("Replay on " + name + " is paused or delayed.")
+              ? Optional.of("Replay on " + standbyName + " is paused or delayed.")
               : MaintenanceRules.notStreaming(observations, standby);
       problem.ifPresent(
           it -> blockers.add(it + " Fix this, or put the node in maintenance to skip it."));
-      if (problem.isEmpty() && nodesToRestart.contains(name)) {
-        standbys.add(name);
+      if (problem.isEmpty() && nodesToRestart.contains(standbyName)) {
+        standbys.add(standbyName);
         checkQuorum(standby);
       }
     }

@@ -71,7 +71,7 @@ final class JobRun {
   }
 
   void execute() throws InterruptedException {
-    String subject = "The " + stored.job().kind().label();
+    String jobLabel = "The " + stored.job().kind().label();
     try {
       while (!progress.remainingSteps().isEmpty()) {
         if (currentStep().action() == StepAction.SWITCHOVER) {
@@ -86,17 +86,17 @@ final class JobRun {
             createEvents(
                 "cluster.job_step_completed", "Completed: " + currentStep().description()));
       }
-      finish(JobState.COMPLETED, "cluster.job_completed", subject + " is complete.");
+      finishJob(JobState.COMPLETED, "cluster.job_completed", jobLabel + " is complete.");
     } catch (StepException failure) {
       String failureDetail = " at \"" + currentStep().description() + "\". " + failure.getMessage();
       releaseNodes();
       if (!canceled || currentStep().state() != StepState.PENDING) {
         progress = progress.withCurrent(currentStep().in(StepState.FAILED, context.time().now()));
       }
-      finish(
+      finishJob(
           canceled ? JobState.CANCELED : JobState.FAILED,
           canceled ? "cluster.job_canceled" : "cluster.job_failed",
-          subject + " stopped" + failureDetail);
+          jobLabel + " stopped" + failureDetail);
     }
   }
 
@@ -168,7 +168,7 @@ final class JobRun {
    * failure of the primary.
    */
   void await(Duration timeout, Obstacle obstacle) throws InterruptedException {
-    long start = context.time().nanoTime();
+    long startNanos = context.time().nanoTime();
     while (true) {
       ClusterObserved observed = observe();
       requireSamePrimary(observed);
@@ -178,14 +178,14 @@ final class JobRun {
       }
       // A step that is about to finish gets a moment, so that its result is recorded.
       if (currentStep().state() != StepState.VERIFYING
-          || hasElapsed(start, Duration.ofSeconds(10))) {
+          || hasElapsed(startNanos, Duration.ofSeconds(10))) {
         requireNotCanceled();
       }
       if (observed.observations().cluster().paused()
           && currentStep().action() != StepAction.REBUILD) {
         throw new StepException("The cluster was paused. Resume it, then resume the job.");
       }
-      if (hasElapsed(start, timeout)) {
+      if (hasElapsed(startNanos, timeout)) {
         throw new StepException("It timed out. " + waitReason);
       }
       reportProgress(waitReason, null);
@@ -195,14 +195,14 @@ final class JobRun {
 
   /** Waits until the selected standbys have replayed what the primary has written so far. */
   void awaitCatchUp(Duration timeout, Predicate<Node> nodeFilter) throws InterruptedException {
-    long start = context.time().nanoTime();
+    long startNanos = context.time().nanoTime();
     await(
         timeout,
         observations ->
-            observations.primary().filter(it -> it.respondedSince(start)).isPresent()
+            observations.primary().filter(it -> it.respondedSince(startNanos)).isPresent()
                 ? Optional.empty()
                 : Optional.of("The primary has not responded yet."));
-    Lsn position =
+    Lsn primaryLsn =
         observe()
             .observations()
             .primary()
@@ -214,7 +214,7 @@ final class JobRun {
         observations ->
             observations.others().stream()
                 .filter(it -> nodeFilter.test(it.node()))
-                .flatMap(it -> MaintenanceRules.notCaughtUp(observations, it, position).stream())
+                .flatMap(it -> MaintenanceRules.notCaughtUp(observations, it, primaryLsn).stream())
                 .findFirst());
   }
 
@@ -236,19 +236,19 @@ final class JobRun {
    * plan.
    */
   Map<String, Inspection> checkSettings() {
-    Map<String, Inspection> nodes = context.inspector().inspect(observe().observations());
-    nodes
+    Map<String, Inspection> inspections = context.inspector().inspect(observe().observations());
+    inspections
         .values()
         .removeIf(it ->
             progress.retry()
                 && it.version().version() == null
                 && it.version().node().equals(currentStep().node()));
-    JobPlanner.settingBlockers(progress.remainingSteps(), progress.primary(), nodes)
+    JobPlanner.settingBlockers(progress.remainingSteps(), progress.primary(), inspections)
         .findFirst()
         .ifPresent(blocker -> {
           throw new StepException(blocker);
         });
-    return nodes;
+    return inspections;
   }
 
   void sleep() throws InterruptedException {
@@ -274,7 +274,7 @@ final class JobRun {
               + primary
               + ". Resume the job to plan the remaining steps again.");
     }
-    boolean restarting =
+    boolean restartingPrimary =
         currentStep().action() == StepAction.RESTART_PRIMARY
             && currentStep().state() != StepState.PENDING
             && observed
@@ -282,7 +282,7 @@ final class JobRun {
                 .primary()
                 .filter(it -> MaintenanceJob.holds(it.node()))
                 .isPresent();
-    if (observed.diagnosis().kind() == Diagnosis.Kind.PRIMARY_DEAD && !restarting) {
+    if (observed.diagnosis().kind() == Diagnosis.Kind.PRIMARY_DEAD && !restartingPrimary) {
       throw new StepException(
           "The primary has failed. Resume the job when the cluster is healthy.");
     }
@@ -300,7 +300,7 @@ final class JobRun {
     }
   }
 
-  private void finish(JobState result, String type, String detail) {
+  private void finishJob(JobState result, String type, String detail) {
     save(progress.withDetail(detail, null), result, createEvents(type, detail));
   }
 

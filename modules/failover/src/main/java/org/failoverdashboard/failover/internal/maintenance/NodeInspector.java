@@ -33,7 +33,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
  */
 @SingletonBean
 public final class NodeInspector {
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
   private static final String FILE_SETTINGS_SQL =
@@ -81,28 +81,28 @@ public final class NodeInspector {
             .filter(it -> it.current().isPresent())
             .map(NodeObservations::node)
             .toList();
-    Map<String, Inspection> results = new LinkedHashMap<>();
+    Map<String, Inspection> inspectionsByNode = new LinkedHashMap<>();
     observations
         .cluster()
         .nodes()
         .forEach(node ->
-            results.put(
+            inspectionsByNode.put(
                 node.name(), Inspection.failedInspection(node, "The node is unavailable.")));
     try {
       executor
           .begin(respondingNodes, this::inspectNode)
           .await()
-          .forEach((node, result) -> results.put(node.name(), result));
+          .forEach((node, result) -> inspectionsByNode.put(node.name(), result));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
-    return results;
+    return inspectionsByNode;
   }
 
   private Inspection inspectNode(Node node) {
     try {
       return connections.withNewConnection(
-          node, TIMEOUT, connection -> readInspection(connection, node.name()));
+          node, QUERY_TIMEOUT, connection -> readInspection(connection, node.name()));
     } catch (SQLException error) {
       return Inspection.failedInspection(
           node, "The settings cannot be read: " + Sql.errorSummary(error));
@@ -119,32 +119,32 @@ public final class NodeInspector {
         connection,
         SETTINGS_SQL,
         row -> {
-          String name = row.getString("name");
+          String settingName = row.getString("name");
           String value = row.getString("value");
           String next = value;
           if (row.getBoolean("pending_restart")) {
-            files.errors().remove(name); // The view reports a pending restart as an error.
+            files.errors().remove(settingName); // The view reports a pending restart as an error.
             if (!row.getBoolean("fixed")) {
               next =
                   files.readable()
-                      ? files.values().getOrDefault(name, row.getString("standard"))
+                      ? files.values().getOrDefault(settingName, row.getString("standard"))
                       : null;
               pending.add(
                   row.getBoolean("hidden")
-                      ? new PendingSetting(name, "(hidden)", "(hidden)")
-                      : new PendingSetting(name, value, next));
+                      ? new PendingSetting(settingName, "(hidden)", "(hidden)")
+                      : new PendingSetting(settingName, value, next));
             }
           }
-          if (MaintenanceRules.LIMIT_SETTINGS.contains(name)) {
+          if (MaintenanceRules.LIMIT_SETTINGS.contains(settingName)) {
             if (next != null && next.matches("\\d{1,10}")) {
-              limits.add(new Limit(node, name, Long.parseLong(value), Long.parseLong(next)));
+              limits.add(new Limit(node, settingName, Long.parseLong(value), Long.parseLong(next)));
             } else {
               files
                   .errors()
                   .put(
-                      name,
+                      settingName,
                       "The new value of "
-                          + name
+                          + settingName
                           + " is unknown. Use a decimal number, and allow the monitoring role to read pg_file_settings.");
             }
           }
@@ -177,28 +177,28 @@ public final class NodeInspector {
   }
 
   private static FileSettings readFileSettings(Connection connection) throws SQLException {
-    Map<String, String> values = new HashMap<>();
-    Map<String, String> errors = new TreeMap<>();
+    Map<String, String> valuesBySetting = new HashMap<>();
+    Map<String, String> errorsBySetting = new TreeMap<>();
     try {
       Sql.each(
           connection,
           FILE_SETTINGS_SQL,
           row -> {
-            String name = Objects.requireNonNullElse(row.getString(1), "");
-            values.put(name, row.getString(2));
-            if (row.getBoolean(5) || (!name.isEmpty() && row.getString(3) != null)) {
-              errors.put(
-                  name,
+            String settingName = Objects.requireNonNullElse(row.getString(1), "");
+            valuesBySetting.put(settingName, row.getString(2));
+            if (row.getBoolean(5) || (!settingName.isEmpty() && row.getString(3) != null)) {
+              errorsBySetting.put(
+                  settingName,
                   "PostgreSQL may not start because of an error in %s: %s. Correct the file."
                       .formatted(row.getString(4), row.getString(3)));
             }
           });
-      return new FileSettings(true, values, errors);
+      return new FileSettings(true, valuesBySetting, errorsBySetting);
     } catch (SQLException error) {
       if (!INSUFFICIENT_PRIVILEGE.equals(error.getSQLState())) {
         throw error;
       }
-      return new FileSettings(false, values, errors);
+      return new FileSettings(false, valuesBySetting, errorsBySetting);
     }
   }
 
@@ -213,7 +213,7 @@ public final class NodeInspector {
       return connections
           .withNewConnection(
               primary,
-              TIMEOUT,
+              QUERY_TIMEOUT,
               connection ->
                   Sql.list(
                       connection,

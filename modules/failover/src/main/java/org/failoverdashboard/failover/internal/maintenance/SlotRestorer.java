@@ -21,30 +21,30 @@ public record SlotRestorer(NodeConnections connections, SlotNameStore names) {
   @Inject
   public SlotRestorer {}
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
   /** Changes nothing if the slot no longer exists, because a user may have dropped it. */
   void restore(Node standby, Node primary) {
-    String slot = SqlErrors.unchecked(names::read).get(standby.id());
-    if (slot == null) {
+    String slotName = SqlErrors.unchecked(names::read).get(standby.id());
+    if (slotName == null) {
       return;
     }
     try {
-      if (isUnused(slot, primary)) {
+      if (isSlotUnused(slotName, primary)) {
         connections.withNewConnection(
-            standby, TIMEOUT, session -> setSlotNameIfEmpty(session, slot));
+            standby, QUERY_TIMEOUT, session -> setSlotNameIfEmpty(session, slotName));
       }
     } catch (SQLException error) {
       throw new JobRun.StepException(
           "The copy is complete, but %s does not use its slot %s: %s. Set primary_slot_name there, and cancel the job."
-              .formatted(standby.name(), slot, Sql.errorSummary(error)));
+              .formatted(standby.name(), slotName, Sql.errorSummary(error)));
     }
   }
 
-  private boolean isUnused(String slot, Node primary) throws SQLException {
+  private boolean isSlotUnused(String slot, Node primary) throws SQLException {
     return connections.with(
         primary,
-        TIMEOUT,
+        QUERY_TIMEOUT,
         session ->
             Sql.one(
                 session,
@@ -54,10 +54,10 @@ public record SlotRestorer(NodeConnections connections, SlotNameStore names) {
   }
 
   private static boolean setSlotNameIfEmpty(Connection session, String slot) throws SQLException {
-    boolean empty = NodeSql.text(session, "show primary_slot_name").isEmpty();
-    if (empty) {
+    boolean slotNameEmpty = NodeSql.text(session, "show primary_slot_name").isEmpty();
+    if (slotNameEmpty) {
       AlterSystem.writeAndReload(session, "primary_slot_name", slot);
     }
-    return empty;
+    return slotNameEmpty;
   }
 }

@@ -46,24 +46,24 @@ record SwitchoverStep(JobContext context, JobRun run) {
       run.enterState(StepState.RUNNING, run.progress());
     }
     // A step's start time is stored, and changes only when a user resumes the job.
-    long attempt = Objects.requireNonNull(run.currentStep().startedAt()).toEpochMilli();
+    long attemptStartMillis = Objects.requireNonNull(run.currentStep().startedAt()).toEpochMilli();
     Submission submission =
         context
             .operations()
             .submitFor(
-                new OperationParent(OperationParent.Type.JOB, job.id(), attempt),
+                new OperationParent(OperationParent.Type.JOB, job.id(), attemptStartMillis),
                 request,
                 job.requestedBy(),
                 Set.of(job.requestedBy().name()));
-    UUID id = submission.id();
-    if (id == null) {
+    UUID operationId = submission.id();
+    if (operationId == null) {
       run.stopIfCanceling();
       throw new StepException("The switchover was refused: " + submission.rejection());
     }
     Operation operation;
     do {
       run.sleep();
-      operation = context.operations().operation(id).orElseThrow();
+      operation = context.operations().operation(operationId).orElseThrow();
     } while (operation.state() == Operation.State.WAITING
         || operation.state() == Operation.State.RUNNING);
     if (operation.state() != Operation.State.COMPLETED) {

@@ -78,14 +78,14 @@ public record DefaultRegionMoveService(
   record MoveScope(String place, List<String> regions, boolean together) {}
 
   private MoveScope resolveScope(Request request) {
-    String code = request.region();
+    String regionCode = request.region();
     Optional<Region> region =
-        inventory.regions().stream().filter(it -> it.code().equals(code)).findFirst();
+        inventory.regions().stream().filter(it -> it.code().equals(regionCode)).findFirst();
     if (region.isEmpty()) {
       return resolveDeletedRegion(request);
     }
     if (!request.failureDomain()) {
-      return new MoveScope(code, List.of(code), false);
+      return new MoveScope(regionCode, List.of(regionCode), false);
     }
     String failureDomain = region.get().failureDomain();
     return new MoveScope(
@@ -154,7 +154,7 @@ public record DefaultRegionMoveService(
           case SWITCH_OVER -> Optional.ofNullable(decision.subject()).flatMap(cluster::node);
           case NOTHING, WATCH, ASK_WITNESSES, REFUSE, ADOPT, RELEASE, FENCE -> Optional.empty();
         };
-    List<Node> left =
+    List<Node> remainingNodes =
         observed.observations().nodes().stream()
             .filter(
                 node -> node.current().isPresent() && !closedRegions.contains(node.node().region()))
@@ -167,11 +167,11 @@ public record DefaultRegionMoveService(
         target.map(Node::name).orElse(null),
         target.map(Node::region).orElse(null),
         target.isPresent() ? null : decision.reason(),
-        left.size(),
+        remainingNodes.size(),
         target
             .flatMap(next ->
                 SynchronousQuorumCheck.whyPromotedWaits(
-                    snapshotFactory.snapshot(observed), next.id(), left))
+                    snapshotFactory.snapshot(observed), next.id(), remainingNodes))
             .orElse(null),
         primaryLost,
         target.isPresent() ? decision.loss() : null);
@@ -320,7 +320,7 @@ public record DefaultRegionMoveService(
   private static boolean isFailingBack(RegionMove failback, Member member, Instant since) {
     return switch (member.state()) {
       case WAITING, MOVING -> true;
-      case MOVED -> isAfter(failback.endedAt(), since) && isAfter(member.endedAt(), since);
+      case MOVED -> endsAfter(failback.endedAt(), since) && endsAfter(member.endedAt(), since);
       case LEFT, CAME_BACK -> false;
     };
   }
@@ -328,7 +328,7 @@ public record DefaultRegionMoveService(
   /**
    * @param end null if the move is running, or another operation moved the cluster
    */
-  private static boolean isAfter(@Nullable Instant end, Instant since) {
+  private static boolean endsAfter(@Nullable Instant end, Instant since) {
     return end == null || end.isAfter(since);
   }
 
@@ -336,7 +336,7 @@ public record DefaultRegionMoveService(
   public UUID begin(
       Request request, Actor actor, Set<String> responsibleUsers, @Nullable String idempotencyKey) {
     String reason = ReasonValidator.required(request.reason());
-    String digest =
+    String requestDigest =
         "%s%s %s %s %s"
             .formatted(
                 request.drill() ? "DRILL " : "",
@@ -344,10 +344,10 @@ public record DefaultRegionMoveService(
                 request.region(),
                 request.failureDomain(),
                 reason);
-    IdempotentRequest idempotency = new IdempotentRequest(actor, idempotencyKey, digest);
+    IdempotentRequest idempotency = new IdempotentRequest(actor, idempotencyKey, requestDigest);
     return store
         .findDuplicate(idempotency)
-        .orElseGet(() -> begin(request, idempotency, responsibleUsers, null));
+        .orElseGet(() -> beginMove(request, idempotency, responsibleUsers, null));
   }
 
   /** Fails a drill back on behalf of its requester, unless a user has done so. */
@@ -361,14 +361,14 @@ public record DefaultRegionMoveService(
             Submission.reason("back after the drill", move.reason()),
             true);
     Submission.of(() ->
-        begin(
+        beginMove(
             request,
             new IdempotentRequest(move.orderedBy(), null, ""),
             drill.responsible(),
             move.id()));
   }
 
-  private UUID begin(
+  private UUID beginMove(
       Request request,
       IdempotentRequest idempotency,
       Set<String> responsibleUsers,

@@ -93,7 +93,7 @@ public record RegionMoveExecutor(
           store.markFailedBack(move);
         }
         boolean allMoved = move.count(State.MOVED) == move.rows().size();
-        if (allMoved || (!move.move().held() && !advance(move, busyHosts))) {
+        if (allMoved || (!move.move().held() && !advanceMove(move, busyHosts))) {
           store.end(move, List.of());
         }
       }
@@ -107,10 +107,10 @@ public record RegionMoveExecutor(
   }
 
   /** Submits the next switchovers. Returns false if no work is left. */
-  private boolean advance(Stored move, Set<String> busyHosts) {
+  private boolean advanceMove(Stored move, Set<String> busyHosts) {
     // A waiting cluster must not block the retries of others.
-    return submitNext(move, busyHosts) > 0
-        || retryFailed(move)
+    return submitNextSwitchovers(move, busyHosts) > 0
+        || retryFailedClusters(move)
         || move.count(State.MOVING) + move.count(State.WAITING) > 0;
   }
 
@@ -124,12 +124,12 @@ public record RegionMoveExecutor(
             recentMoves.stream()
                 .flatMap(move -> move.rows().stream())
                 .filter(row -> row.isMoving() || isRecovering(row))
-                .flatMap(this::hosts),
+                .flatMap(this::clusterHosts),
             monitoring.all().stream()
                 .map(observed -> observed.observations().cluster())
                 .filter(cluster ->
                     cluster.nodes().stream().map(Node::id).anyMatch(rejoiningNodes::contains))
-                .flatMap(RegionMoveExecutor::hosts))
+                .flatMap(RegionMoveExecutor::clusterHosts))
         .collect(toCollection(HashSet::new));
   }
 
@@ -138,30 +138,30 @@ public record RegionMoveExecutor(
    *
    * @param busyHosts the hosts to skip; updated by this method
    */
-  private long submitNext(Stored move, Set<String> busyHosts) {
+  private long submitNextSwitchovers(Stored move, Set<String> busyHosts) {
     long runningCount = move.rows().stream().filter(Row::isMoving).count();
     int maxConcurrent = concurrencyLimit(move.move().clusters());
     for (Row row : move.rows()) {
-      boolean next =
+      boolean canStart =
           runningCount < maxConcurrent
               && row.member().state() == State.WAITING
               && !row.busy()
-              && hosts(row).noneMatch(busyHosts::contains)
+              && clusterHosts(row).noneMatch(busyHosts::contains)
               && (move.move().kind() == Kind.EVACUATE || hasCaughtUp(row.home()));
-      if (next && submit(move, row)) {
+      if (canStart && submitSwitchover(move, row)) {
         runningCount++;
-        hosts(row).forEach(busyHosts::add);
+        clusterHosts(row).forEach(busyHosts::add);
       }
     }
     return runningCount;
   }
 
-  private Stream<String> hosts(Row row) {
+  private Stream<String> clusterHosts(Row row) {
     return monitoring.cluster(row.home().cluster()).stream()
-        .flatMap(observed -> hosts(observed.observations().cluster()));
+        .flatMap(observed -> clusterHosts(observed.observations().cluster()));
   }
 
-  private static Stream<String> hosts(Cluster cluster) {
+  private static Stream<String> clusterHosts(Cluster cluster) {
     return cluster.nodes().stream().map(node -> node.replicationAddress().host());
   }
 
@@ -184,7 +184,7 @@ public record RegionMoveExecutor(
    */
   static int concurrencyLimit(List<Member> clusters) {
     List<Course> courses = clusters.stream().flatMap(RegionMoveExecutor::switchoverTiming).toList();
-    Duration limit =
+    Duration durationLimit =
         courses.stream()
             .filter(Course::moved)
             .map(course -> course.took().multipliedBy(2))
@@ -194,7 +194,7 @@ public record RegionMoveExecutor(
     long fastCount =
         courses.stream()
             .sorted(Comparator.comparing(Course::endedAt).reversed())
-            .takeWhile(course -> course.moved() && course.took().compareTo(limit) <= 0)
+            .takeWhile(course -> course.moved() && course.took().compareTo(durationLimit) <= 0)
             .count();
     return (int) Math.min(MAX_CONCURRENCY, 1 + fastCount / 2);
   }
@@ -212,7 +212,7 @@ public record RegionMoveExecutor(
   }
 
   /** Retries failed clusters, and returns whether a retry has started or may start soon. */
-  private boolean retryFailed(Stored move) {
+  private boolean retryFailedClusters(Stored move) {
     boolean retryPending = false;
     for (Row row : move.rows()) {
       if (row.member().state() == State.LEFT && row.attempt() % MAX_ATTEMPTS != 0) {
@@ -252,19 +252,19 @@ public record RegionMoveExecutor(
   }
 
   /** Submits the switchover. Returns false if it was rejected. */
-  private boolean submit(Stored stored, Row row) {
+  private boolean submitSwitchover(Stored stored, Row row) {
     RegionMove move = stored.move();
-    boolean failback = move.kind() == Kind.RETURN;
+    boolean isFailback = move.kind() == Kind.RETURN;
     return inventory
         .cluster(row.home().cluster())
         .map(cluster ->
             new OperationService.Request(
                 cluster.name(),
                 moves.operationKind(move.kind(), move.drill(), cluster),
-                failback ? row.member().home() : null,
+                isFailback ? row.member().home() : null,
                 List.of(),
                 Submission.reason(
-                    (failback ? "failing back " : "evacuating ") + move.place(), move.reason())))
+                    (isFailback ? "failing back " : "evacuating ") + move.place(), move.reason())))
         .map(request ->
             operationService
                 .submitFor(

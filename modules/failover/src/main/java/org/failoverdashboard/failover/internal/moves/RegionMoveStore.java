@@ -47,7 +47,7 @@ public final class RegionMoveStore {
   static final String ACTIVE_EVACUATIONS_CLAUSE =
       "where kind = 'EVACUATE' and opened_at is null order by id";
 
-  private static final String TABLE = "region_move";
+  private static final String TABLE_NAME = "region_move";
 
   /**
    * Joins each cluster of a move with its destination. A cluster has failed back once any node in
@@ -343,12 +343,12 @@ public final class RegionMoveStore {
   }
 
   Optional<UUID> findDuplicate(IdempotentRequest idempotency) {
-    return database.call(connection -> idempotency.findIn(connection, TABLE));
+    return database.call(connection -> idempotency.findIn(connection, TABLE_NAME));
   }
 
   private static UUID record(Connection connection, Entry entry) throws SQLException {
     Sql.call(connection, "select pg_advisory_xact_lock(hashtext('region moves'))::text");
-    Optional<UUID> existingId = entry.sender().findIn(connection, TABLE);
+    Optional<UUID> existingId = entry.sender().findIn(connection, TABLE_NAME);
     if (existingId.isPresent()) {
       return existingId.get();
     }
@@ -361,17 +361,17 @@ public final class RegionMoveStore {
     if (entry.kind() == Kind.EVACUATE) {
       requireOpen(connection, entry.regions());
     }
-    boolean failback = entry.kind() == Kind.RETURN;
+    boolean isFailback = entry.kind() == Kind.RETURN;
     Array regionArray = connection.createArrayOf("text", entry.regions().toArray());
     Sql.update(
         connection,
         SAVE_ARRIVALS_SQL,
-        (failback ? Kind.EVACUATE : Kind.RETURN).name(),
+        (isFailback ? Kind.EVACUATE : Kind.RETURN).name(),
         regionArray);
-    if (failback) {
+    if (isFailback) {
       Sql.update(connection, REOPEN_SQL, regionArray);
-      Object[] clusters = entry.homes().stream().map(home -> home.cluster().value()).toArray();
-      Sql.update(connection, TAKE_OVER_SQL, connection.createArrayOf("uuid", clusters));
+      Object[] clusterIds = entry.homes().stream().map(home -> home.cluster().value()).toArray();
+      Sql.update(connection, TAKE_OVER_SQL, connection.createArrayOf("uuid", clusterIds));
     }
     Sql.update(
         connection,
@@ -387,7 +387,7 @@ public final class RegionMoveStore {
         connection.createArrayOf("text", entry.responsible().toArray()),
         entry.sender().key(),
         entry.sender().digest());
-    if (!failback) {
+    if (!isFailback) {
       Sql.update(
           connection, ADD_STILL_EVACUATED_SQL, entry.id(), entry.homes().size(), regionArray);
       Sql.update(connection, END_FAILBACKS_SQL);
@@ -455,12 +455,12 @@ public final class RegionMoveStore {
 
   /** Marks clusters as failed back, so that this move ignores their later changes. */
   void markFailedBack(Stored move) {
-    String[] arrived =
+    String[] arrivedClusterIds =
         move.rows().stream()
             .filter(row -> row.member().state() == State.MOVED)
             .map(row -> row.home().cluster().value().toString())
             .toArray(String[]::new);
-    database.update(MARK_FAILED_BACK_SQL, move.move().id(), arrived);
+    database.update(MARK_FAILED_BACK_SQL, move.move().id(), arrivedClusterIds);
   }
 
   /**
@@ -502,32 +502,33 @@ public final class RegionMoveStore {
               ResultSet.TYPE_SCROLL_INSENSITIVE,
               ResultSet.CONCUR_READ_ONLY)) {
         Sql.bind(statement, parameters);
-        try (ResultSet moves = statement.executeQuery()) {
-          return withClusters(connection, moves);
+        try (ResultSet moveRows = statement.executeQuery()) {
+          return withClusters(connection, moveRows);
         }
       }
     });
   }
 
-  private static List<Stored> withClusters(Connection connection, ResultSet moves)
+  private static List<Stored> withClusters(Connection connection, ResultSet moveRows)
       throws SQLException {
-    Map<UUID, List<Row>> rows = new HashMap<>();
-    while (moves.next()) {
-      rows.put(moves.getObject("id", UUID.class), new ArrayList<>());
+    Map<UUID, List<Row>> rowsByMove = new HashMap<>();
+    while (moveRows.next()) {
+      rowsByMove.put(moveRows.getObject("id", UUID.class), new ArrayList<>());
     }
-    if (!rows.isEmpty()) {
+    if (!rowsByMove.isEmpty()) {
       Sql.each(
           connection,
           MEMBERS_SQL,
           row ->
-              rows.computeIfAbsent(row.getObject("move", UUID.class), _ -> new ArrayList<>())
+              rowsByMove
+                  .computeIfAbsent(row.getObject("move", UUID.class), _ -> new ArrayList<>())
                   .add(readRow(row)),
-          connection.createArrayOf("uuid", rows.keySet().toArray()));
+          connection.createArrayOf("uuid", rowsByMove.keySet().toArray()));
     }
     List<Stored> stored = new ArrayList<>();
-    moves.beforeFirst();
-    while (moves.next()) {
-      stored.add(readMove(moves, rows));
+    moveRows.beforeFirst();
+    while (moveRows.next()) {
+      stored.add(readMove(moveRows, rowsByMove));
     }
     return stored;
   }

@@ -48,18 +48,18 @@ public final class Admission {
   static void check(Connection connection, OperationStore.Entry entry) throws SQLException {
     Operation.Kind kind = entry.request().kind();
     UUID cluster = entry.cluster().id().value();
-    String name = entry.cluster().name();
+    String clusterName = entry.cluster().name();
     OperationParent parent = entry.parent();
     // An adoption is accepted during a failover, whose chosen node may be down.
     rejectIfFound(
         connection,
-        "Operation %s of " + name + " is pending or running. Wait for it to finish.",
+        "Operation %s of " + clusterName + " is pending or running. Wait for it to finish.",
         kind == Operation.Kind.ADOPT ? BUSY_SQL + " and failover.id is null" : BUSY_SQL,
         cluster);
     if (kind == Operation.Kind.SWITCHOVER || kind == Operation.Kind.DRILL) {
       rejectIfFound(
           connection,
-          "A rolling restart of " + name + " is running. Wait for it, or cancel it.",
+          "A rolling restart of " + clusterName + " is running. Wait for it, or cancel it.",
           """
           select id from maintenance_job
           where cluster_id = ? and ended_at is null and request ->> 'kind' = 'RESTART'
@@ -71,7 +71,7 @@ public final class Admission {
     if (entry.risk() != null) {
       rejectIfFound(
           connection,
-          "Operation %s of " + name + " awaits approval. Have it approved or denied first.",
+          "Operation %s of " + clusterName + " awaits approval. Have it approved or denied first.",
           "select id from operation where cluster_id = ? and " + ApprovalStore.PENDING_CONDITION,
           cluster);
     }

@@ -45,11 +45,11 @@ public record DefaultApprovalService(
   @Override
   public Assessment assess(UUID id, String userName) {
     Operation operation = requireOperation(id);
-    return assess(operation, requireApprovalRequest(id), userName);
+    return assessRequest(operation, requireApprovalRequest(id), userName);
   }
 
-  private Assessment assess(Operation operation, Asked asked, String userName) {
-    Decision decision = decideAgain(operation);
+  private Assessment assessRequest(Operation operation, Asked asked, String userName) {
+    Decision decision = reevaluateDecision(operation);
     Long now = Risk.fromDecision(decision).bytes();
     Operation.Approval approval = operation.approval();
     Long reportedBytes = approval == null ? null : approval.bytesAtRisk();
@@ -66,7 +66,7 @@ public record DefaultApprovalService(
     return reportedBytes != null && (now == null || now > reportedBytes);
   }
 
-  private Decision decideAgain(Operation operation) {
+  private Decision reevaluateDecision(Operation operation) {
     OperationService.Request request =
         new OperationService.Request(
             operation.cluster(),
@@ -83,7 +83,7 @@ public record DefaultApprovalService(
     String reason = ReasonValidator.required(rawReason);
     Operation operation = requireOperation(id);
     Asked asked = requireApprovalRequest(id);
-    Assessment now = assess(operation, asked, approver.name());
+    Assessment now = assessRequest(operation, asked, approver.name());
     if (now.yours()) {
       throw new InventoryConflictException(
           "", "You are responsible for this request, so another user must approve it.");

@@ -57,7 +57,7 @@ public record DefaultOperationService(
   @Override
   public Decision dryRun(Request request, Actor actor) {
     Cluster cluster = requireCluster(request);
-    Checked checked = validate(request, cluster);
+    Checked checked = validateRequest(request, cluster);
     return preview.decide(cluster, request, checked, actor);
   }
 
@@ -93,7 +93,7 @@ public record DefaultOperationService(
       return existingId.get();
     }
     Cluster cluster = requireCluster(request);
-    Checked checked = validate(request, cluster);
+    Checked checked = validateRequest(request, cluster);
     UUID id = emitter.newId();
     Risk risk = riskToApprove(request, cluster, checked, idempotency.by());
     UUID storedId =
@@ -108,7 +108,7 @@ public record DefaultOperationService(
   /**
    * The target of a switchover may be another cluster, where their manager can change their roles.
    */
-  private Checked validate(Request request, Cluster cluster) {
+  private Checked validateRequest(Request request, Cluster cluster) {
     Cluster successor =
         Optional.ofNullable(request.target())
             .filter(_ -> request.kind() == Operation.Kind.SWITCHOVER)
@@ -204,13 +204,13 @@ public record DefaultOperationService(
   }
 
   private static String digest(Request request) {
-    List<String> parts =
+    List<String> digestParts =
         List.of(
             request.kind().name(),
             request.cluster(),
             String.valueOf(request.target()),
             request.lifts().stream().sorted().toList().toString(),
             String.valueOf(request.reason()));
-    return HexFormat.of().formatHex(Sha256.of(parts.toString()));
+    return HexFormat.of().formatHex(Sha256.of(digestParts.toString()));
   }
 }

@@ -82,7 +82,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
    */
   @FunctionalInterface
   public interface StartedOperations {
-    boolean hasBegun(UUID operation);
+    boolean hasBegun(UUID operationId);
   }
 
   /** The operation of each submitted switchover, in case the control database loses it. */
@@ -149,7 +149,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
       throw new InvalidInputException(List.of(OperationService.unknownTarget(existingCluster)));
     }
     Decision decision = operations.dryRun(request.order(), actor);
-    validate(request);
+    validateRequest(request);
     if (decision.outcome() != DecisionOutcome.SWITCH_OVER) {
       throw new InventoryConflictException(
           "",
@@ -176,7 +176,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
         event);
   }
 
-  private void validate(Request request) {
+  private void validateRequest(Request request) {
     List<Violation> violations = new ArrayList<>();
     Instant now = time.now();
     if (request.at().isBefore(now) || request.at().isAfter(now.plus(MAX_LEAD_TIME))) {
@@ -269,15 +269,15 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
         .reopen()
         .forEach(
             reopened -> refusals.put(reopened.getKey(), new Refusal(reopened.getValue(), now)));
-    for (Stored rolledBack : store.read(ScheduledSwitchoverStore.ROLLED_BACK_SQL)) {
-      cancelRolledBack(rolledBack.appointment());
+    for (Stored rolledBackSwitchover : store.read(ScheduledSwitchoverStore.ROLLED_BACK_SQL)) {
+      cancelRolledBack(rolledBackSwitchover.appointment());
     }
     List<Stored> pendingSwitchovers = store.read(ScheduledSwitchoverStore.PENDING_CLAUSE);
     List<UUID> ids = pendingSwitchovers.stream().map(stored -> stored.appointment().id()).toList();
     unauthorizedSince.keySet().retainAll(ids);
     refusals.keySet().retainAll(ids);
     for (Stored stored : pendingSwitchovers) {
-      reconcile(stored, now);
+      reconcileSwitchover(stored, now);
     }
     if (now - lastFailbackCheckNanos >= FAILBACK_CHECK_INTERVAL.toNanos()) {
       lastFailbackCheckNanos = now;
@@ -301,7 +301,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
     return observed.observations().node(node.id()).flatMap(NodeObservations::current).isPresent();
   }
 
-  private void reconcile(Stored stored, long now) {
+  private void reconcileSwitchover(Stored stored, long now) {
     ScheduledSwitchover scheduledSwitchover = stored.appointment();
     UUID operationId = submittedOperations.get(scheduledSwitchover.id());
     if (operationId != null && started.hasBegun(operationId)) {
@@ -312,7 +312,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
     if (denialReason == null) {
       unauthorizedSince.remove(scheduledSwitchover.id());
     }
-    long sinceNanos =
+    long deniedSinceNanos =
         denialReason == null
             ? now
             : unauthorizedSince.computeIfAbsent(scheduledSwitchover.id(), _ -> now);
@@ -321,7 +321,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
             stored.window(),
             obstacleOrRefusal(stored, now),
             denialReason,
-            Duration.ofNanos(now - sinceNanos));
+            Duration.ofNanos(now - deniedSinceNanos));
     if (scheduleDecision.callOff() != null) {
       cancel(
           scheduledSwitchover,
@@ -331,13 +331,13 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
           scheduleDecision.callOff());
     }
     if (scheduleDecision.order()) {
-      submit(stored);
+      submitSwitchover(stored);
     }
   }
 
   /** A recent refusal delays the retry, and is the reported reason when the window ends. */
   private @Nullable String obstacleOrRefusal(Stored stored, long now) {
-    String obstacle = obstacle(stored);
+    String obstacle = findObstacle(stored);
     Refusal refusal = refusals.get(stored.appointment().id());
     return obstacle == null
             && refusal != null
@@ -369,7 +369,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
    * Why the cluster could not be switched over now; null when it could. Patroni is asked about its
    * clusters when their time has come: that goes over the network.
    */
-  private @Nullable String obstacle(Stored stored) {
+  private @Nullable String findObstacle(Stored stored) {
     if (managerClient.manages(stored.cluster())) {
       return null;
     }
@@ -386,12 +386,12 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
       return scheduledSwitchover;
     }
     String denialReason = denialReason(scheduledSwitchover);
-    return scheduledSwitchover.blocked(denialReason == null ? obstacle(stored) : denialReason);
+    return scheduledSwitchover.blocked(denialReason == null ? findObstacle(stored) : denialReason);
   }
 
-  private void submit(Stored stored) {
+  private void submitSwitchover(Stored stored) {
     ScheduledSwitchover scheduled = stored.appointment();
-    UUID operation =
+    UUID operationId =
         operations
             .submitFor(
                 new OperationParent(
@@ -405,8 +405,8 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
                 scheduled.orderedBy(),
                 stored.responsible())
             .id();
-    if (operation != null) {
-      submittedOperations.put(scheduled.id(), operation);
+    if (operationId != null) {
+      submittedOperations.put(scheduled.id(), operationId);
     }
   }
 }

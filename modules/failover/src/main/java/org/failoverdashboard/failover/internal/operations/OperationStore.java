@@ -94,7 +94,7 @@ public final class OperationStore {
             return existingId.get();
           }
           Admission.check(connection, entry);
-          insert(connection, entry);
+          insertOperation(connection, entry);
           return entry.id();
         });
   }
@@ -129,9 +129,9 @@ public final class OperationStore {
                 parent.attempt()));
   }
 
-  private static void insert(Connection connection, Entry entry) throws SQLException {
+  private static void insertOperation(Connection connection, Entry entry) throws SQLException {
     Risk risk = entry.risk();
-    Cluster successor = entry.checked().successor();
+    Cluster successorCluster = entry.checked().successor();
     OperationParent parent = entry.parent();
     Sql.update(
         connection,
@@ -150,8 +150,8 @@ public final class OperationStore {
         risk != null,
         risk == null ? null : risk.bytes(),
         risk == null ? null : risk.sentence(),
-        successor == null ? null : successor.id().value(),
-        successor != null,
+        successorCluster == null ? null : successorCluster.id().value(),
+        successorCluster != null,
         parent == null ? null : parent.type().name(),
         parent == null ? null : parent.id(),
         parent == null ? null : parent.attempt(),

@@ -51,7 +51,7 @@ public final class ScheduledSwitchoverStore {
         and operation.started_at is not null and operation.state <> 'COMPLETED' and not operation.lost
       """;
 
-  private static final String TABLE = "appointment";
+  private static final String TABLE_NAME = "appointment";
 
   /** The latest submission that still expires within the window. */
   private static final String LATEST_START_SQL =
@@ -152,7 +152,7 @@ public final class ScheduledSwitchoverStore {
       long attempt) {}
 
   Optional<UUID> findDuplicate(IdempotentRequest idempotency) {
-    return database.call(connection -> idempotency.findIn(connection, TABLE));
+    return database.call(connection -> idempotency.findIn(connection, TABLE_NAME));
   }
 
   /**
@@ -168,7 +168,7 @@ public final class ScheduledSwitchoverStore {
         List.of(event),
         connection -> {
           Admission.lock(connection, cluster.id());
-          Optional<UUID> existingId = entry.sender().findIn(connection, TABLE);
+          Optional<UUID> existingId = entry.sender().findIn(connection, TABLE_NAME);
           if (existingId.isPresent()) {
             return existingId.get();
           }
@@ -223,7 +223,7 @@ public final class ScheduledSwitchoverStore {
   }
 
   private static Stored readSwitchover(ResultSet row) throws SQLException {
-    UUID target = row.getObject("target", UUID.class);
+    UUID targetNodeId = row.getObject("target", UUID.class);
     String endState = row.getString("ended_as");
     ScheduledSwitchover scheduledSwitchover =
         new ScheduledSwitchover(
@@ -243,7 +243,7 @@ public final class ScheduledSwitchoverStore {
     return new Stored(
         scheduledSwitchover,
         new ClusterId(row.getObject("cluster_id", UUID.class)),
-        target == null ? null : new NodeId(target),
+        targetNodeId == null ? null : new NodeId(targetNodeId),
         Set.of((String[]) row.getArray("responsible").getArray()),
         Window.valueOf(row.getString("its_window")),
         row.getLong("attempt"));

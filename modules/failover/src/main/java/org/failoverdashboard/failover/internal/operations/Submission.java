@@ -33,7 +33,7 @@ public record Submission(@Nullable UUID id, String rejection) {
 
   /** Prefixes a user's reason, and truncates the result to a valid length. */
   public static String reason(String prefix, String reason) {
-    String text = prefix + ": " + reason;
-    return text.substring(0, Math.min(text.length(), ReasonValidator.MAX_LENGTH));
+    String message = prefix + ": " + reason;
+    return message.substring(0, Math.min(message.length(), ReasonValidator.MAX_LENGTH));
   }
 }

@@ -63,7 +63,7 @@ final class AlterSystemCheck {
 
   private final NodeConnections connections;
   private final Time time;
-  private final Map<NodeId, Tried> tried = new ConcurrentHashMap<>();
+  private final Map<NodeId, Tried> lastAttempts = new ConcurrentHashMap<>();
 
   AlterSystemCheck(NodeConnections connections, Time time) {
     this.connections = connections;
@@ -72,8 +72,8 @@ final class AlterSystemCheck {
 
   /** What the last trial there found. */
   List<Fact> lastResult(Node node) {
-    Tried last = tried.get(node.id());
-    return last == null ? List.of() : last.found();
+    Tried lastAttempt = lastAttempts.get(node.id());
+    return lastAttempt == null ? List.of() : lastAttempt.found();
   }
 
   /**
@@ -82,15 +82,15 @@ final class AlterSystemCheck {
    */
   boolean runIfDue(ServerInspection server, Duration maxAge) {
     Node node = server.node();
-    List<Fact> before = lastResult(node);
+    List<Fact> previousFacts = lastResult(node);
     if (!isDue(server, maxAge)) {
       return false;
     }
     try {
       List<Fact> facts =
           connections.withNewConnection(node, QUERY_TIMEOUT, AlterSystemCheck::testAlterSystem);
-      tried.put(node.id(), new Tried(serverStartTime(server), facts, time.nanoTime()));
-      return !facts.equals(before);
+      lastAttempts.put(node.id(), new Tried(serverStartTime(server), facts, time.nanoTime()));
+      return !facts.equals(previousFacts);
     } catch (SQLException failure) {
       LOG.log(Level.DEBUG, "ALTER SYSTEM on {0}: {1}", node.name(), failure.getMessage());
       return false;
@@ -98,15 +98,15 @@ final class AlterSystemCheck {
   }
 
   private boolean isDue(ServerInspection server, Duration maxAge) {
-    boolean allowed =
+    boolean privilegeGranted =
         ReadinessQueries.isGranted(server.rights(), PrivilegeQueries.READ_SETTINGS_FILES)
             && ReadinessQueries.isGranted(server.rights(), PrivilegeQueries.SET_SLOT_NAME);
-    Tried last = tried.get(server.node().id());
-    if (!allowed || last == null) {
-      return allowed;
+    Tried lastAttempt = lastAttempts.get(server.node().id());
+    if (!privilegeGranted || lastAttempt == null) {
+      return privilegeGranted;
     }
-    return !last.run().equals(serverStartTime(server))
-        || time.nanoTime() - last.nanos() > maxAge.toNanos();
+    return !lastAttempt.run().equals(serverStartTime(server))
+        || time.nanoTime() - lastAttempt.nanos() > maxAge.toNanos();
   }
 
   private static String serverStartTime(ServerInspection server) {
@@ -141,7 +141,7 @@ final class AlterSystemCheck {
 
   /** Connection exceptions and operator interventions: these say nothing about the file. */
   static boolean isInterrupted(SQLException failure) {
-    String state = String.valueOf(failure.getSQLState());
-    return state.startsWith("08") || state.startsWith("57");
+    String sqlState = String.valueOf(failure.getSQLState());
+    return sqlState.startsWith("08") || sqlState.startsWith("57");
   }
 }

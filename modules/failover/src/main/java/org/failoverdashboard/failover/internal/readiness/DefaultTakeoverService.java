@@ -32,9 +32,9 @@ public record DefaultTakeoverService(
   @Override
   public Duration takeOver(Cluster cluster, Actor actor, @Nullable String reason) {
     String validatedReason = ReasonValidator.required(reason);
-    Optional<Integer> number =
+    Optional<Integer> takeoverNumber =
         readiness.ownership(cluster.id()).flatMap(OwnershipResolver::nextTakeoverNumber);
-    if (number.isEmpty()) {
+    if (takeoverNumber.isEmpty()) {
       throw new InventoryConflictException(
           "",
           "Cluster %s is not managed by another installation, so there is nothing to take over. See GET /api/v1/clusters/%s/readiness for other blockers."
@@ -46,9 +46,9 @@ public record DefaultTakeoverService(
             "cluster.taken_over",
             actor,
             validatedReason,
-            Map.of("taken", number.get()));
+            Map.of("taken", takeoverNumber.get()));
     try {
-      titles.recordTakeover(cluster.id(), number.get(), event);
+      titles.recordTakeover(cluster.id(), takeoverNumber.get(), event);
     } catch (SQLException failure) {
       throw translate(failure);
     }

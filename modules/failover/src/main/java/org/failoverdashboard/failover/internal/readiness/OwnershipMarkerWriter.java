@@ -149,12 +149,12 @@ public final class OwnershipMarkerWriter {
               "set transaction read write",
               "set local synchronous_commit = local",
               LOCK_SQL);
-          String unchanged =
+          String markerUnchanged =
               NodeSql.text(
                   connection,
                   UNCHANGED_SQL.formatted(
                       ServerSettingsSql.IS_FENCED_SQL, MARKERS_SQL, before.replace("'", "''")));
-          if (!unchanged.equals("t")) {
+          if (!markerUnchanged.equals("t")) {
             return false;
           }
           execute(

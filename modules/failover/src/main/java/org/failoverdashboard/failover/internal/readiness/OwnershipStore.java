@@ -64,29 +64,29 @@ public final class OwnershipStore {
 
   private record Known(UUID installation, Map<ClusterId, OwnershipRecord> clusters) {}
 
-  private final DataSource database;
+  private final DataSource dataSource;
   private final EventStore events;
   private volatile Known known = new Known(UNKNOWN_INSTALLATION, Map.of());
 
   @Inject
-  public OwnershipStore(DataSource database, EventStore events) {
-    this.database = database;
+  public OwnershipStore(DataSource dataSource, EventStore events) {
+    this.dataSource = dataSource;
     this.events = events;
   }
 
   /** Done every second or so. */
   public void read() throws SQLException {
-    try (Connection connection = database.getConnection();
+    try (Connection connection = dataSource.getConnection();
         PreparedStatement statement = connection.prepareStatement(SELECT_SQL)) {
       statement.setLong(1, MAX_AGE.toSeconds());
       try (ResultSet row = statement.executeQuery()) {
         UUID installationId = UNKNOWN_INSTALLATION;
-        Map<ClusterId, OwnershipRecord> clusters = new HashMap<>();
+        Map<ClusterId, OwnershipRecord> recordsByCluster = new HashMap<>();
         while (row.next()) {
           installationId = row.getObject(1, UUID.class);
           UUID cluster = row.getObject(2, UUID.class);
           if (cluster != null) {
-            clusters.put(
+            recordsByCluster.put(
                 new ClusterId(cluster),
                 new OwnershipRecord(
                     installationId,
@@ -96,7 +96,7 @@ public final class OwnershipStore {
                     row.getBoolean(6)));
           }
         }
-        known = new Known(installationId, Map.copyOf(clusters));
+        known = new Known(installationId, Map.copyOf(recordsByCluster));
       }
     }
   }
@@ -125,7 +125,7 @@ public final class OwnershipStore {
   public void recordTakeover(ClusterId cluster, int takeoverCount, DomainEvent event)
       throws SQLException {
     Transactions.run(
-        database,
+        dataSource,
         connection -> {
           Sql.update(
               connection,

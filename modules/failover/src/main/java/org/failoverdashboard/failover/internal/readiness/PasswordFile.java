@@ -49,13 +49,13 @@ final class PasswordFile {
         || upstream.value("service").isPresent()) {
       return List.of();
     }
-    String file = upstream.value("passfile").orElse("").replace("'", "''");
+    String escapedPath = upstream.value("passfile").orElse("").replace("'", "''");
     String lines =
         NodeSql.roundTripWaiting(
             connection,
             row -> row.getString(1),
             List.of(),
-            READ_SQL.replace("{file}", file),
+            READ_SQL.replace("{file}", escapedPath),
             "select coalesce(current_setting('failover_dashboard.lines', true), '')");
     return lines.lines().flatMap(line -> parseLine(line, upstream)).toList();
   }

@@ -99,7 +99,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       List<Finding> reported) {}
 
   private volatile Function<ClusterId, List<ClientProblem>> clientProblems = _ -> List.of();
-  private volatile Supplier<Map<NodeId, String>> slotNames = Map::of;
+  private volatile Supplier<Map<NodeId, String>> slotNameSupplier = Map::of;
 
   /** The client problems that the last check of each cluster included. */
   private final Map<ClusterId, List<ClientProblem>> checkedProblems = new ConcurrentHashMap<>();
@@ -123,7 +123,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   private final BiPredicate<ClusterObserved, OwnershipResolver> markerReconciler;
   private final Leadership leadership;
   private final EventEmitter emitter;
-  private final Consumer<ReadinessChanged> listeners;
+  private final Consumer<ReadinessChanged> changeListener;
   private final ThreadFactory threads;
   private final ParallelExecutor parallelExecutor;
   private final Time time;
@@ -141,7 +141,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
    * @param ownershipRecords this installation's ownership record for each cluster
    * @param markerReconciler writes the ownership marker; false if the servers must be inspected
    *     again
-   * @param listeners notified of every change
+   * @param changeListener notified of every change
    */
   public ReadinessMonitor(
       NodeConnections connections,
@@ -154,7 +154,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       BiPredicate<ClusterObserved, OwnershipResolver> markerReconciler,
       Leadership leadership,
       EventEmitter emitter,
-      Consumer<ReadinessChanged> listeners,
+      Consumer<ReadinessChanged> changeListener,
       ThreadFactory threads,
       Time time) {
     this.inspector = new ServerInspector(connections, monitoring, threads, time);
@@ -169,7 +169,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     this.markerReconciler = markerReconciler;
     this.leadership = leadership;
     this.emitter = emitter;
-    this.listeners = listeners;
+    this.changeListener = changeListener;
     this.threads = threads;
     this.parallelExecutor = new VirtualThreadExecutor(threads);
     this.time = time;
@@ -185,7 +185,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   /** Sets the source of each node's stored slot name. It must not block either. */
   public void includeSlotNames(Supplier<Map<NodeId, String>> source) {
-    slotNames = source;
+    slotNameSupplier = source;
   }
 
   @Override
@@ -303,20 +303,20 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
    */
   private boolean maintainSettings(ClusterObserved checkedCluster, Duration maxAge) {
     ClusterObserved observed = monitoring.cluster(clusterId(checkedCluster)).orElse(checkedCluster);
-    boolean idle =
+    boolean clusterIdle =
         observed.diagnosis().kind().acceptsWrites()
             && !observed.observations().cluster().paused()
             && !snapshotProvider.apply(observed).circumstances().failoverRunning();
-    if (!idle) {
+    if (!clusterIdle) {
       return false;
     }
     List<ServerInspection> servers =
         ownership(clusterId(observed)).map(OwnershipResolver::idleServers).orElse(List.of());
-    boolean changed =
+    boolean settingsChanged =
         leadership.leading()
             && !isSingleNode(observed)
             && walRetention.apply(observed.observations().cluster(), servers);
-    return inspector.testAlterSystem(servers, maxAge) || changed;
+    return inspector.testAlterSystem(servers, maxAge) || settingsChanged;
   }
 
   @Override
@@ -374,7 +374,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     Lock lock = checkLocks.computeIfAbsent(clusterId(observed), _ -> new ReentrantLock());
     lock.lockInterruptibly();
     try {
-      Optional<Readiness> freshResult = latestWithin(FRESH_RESULT_AGE, observed);
+      Optional<Readiness> freshResult = latestResultWithin(FRESH_RESULT_AGE, observed);
       return freshResult.isPresent() && !isOutdated(observed) ? freshResult.get() : check(observed);
     } finally {
       lock.unlock();
@@ -390,7 +390,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     }
     // Another installation writes its marker just before it starts an operation.
     Optional<Readiness> recentResult =
-        latestWithin(
+        latestResultWithin(
             isOwnedHere(clusterId(observed)) ? MAX_RESULT_AGE : FRESH_RESULT_AGE, observed);
     return recentResult.isPresent()
         ? recentResult.get()
@@ -404,25 +404,25 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       return last;
     }
     Cluster cluster = observed.observations().cluster();
-    Predicate<Node> blocked =
+    Predicate<Node> isBlockedStandby =
         node ->
             !node.id().equals(cluster.primary())
                 && last.standbyBlocker(node, Finding.Severity::forbidsFailover).isPresent();
-    if (last.watchedOnly() || cluster.nodes().stream().noneMatch(blocked)) {
+    if (last.watchedOnly() || cluster.nodes().stream().noneMatch(isBlockedStandby)) {
       return last.afterPrimaryFailure();
     }
     List<ServerInspection> previousInspections = lastInspections(cluster.id());
     Function<Node, ServerInspection> inspection =
         node ->
             previousInspections.stream()
-                .filter(server -> server.node().equals(node) && !blocked.test(node))
+                .filter(server -> server.node().equals(node) && !isBlockedStandby.test(node))
                 .findFirst()
                 .orElseGet(() -> inspector.inspect(node, observed));
-    OwnershipResolver servers = ownership(cluster, inspection, UnaryOperator.identity());
+    OwnershipResolver currentOwnership = ownership(cluster, inspection, UnaryOperator.identity());
     return ReadinessTable.of(
             snapshotProvider.apply(observed),
             deploymentFacts.get().withHosts(hosts.facts(observed.observations())),
-            servers,
+            currentOwnership,
             time.now())
         .afterPrimaryFailure();
   }
@@ -453,7 +453,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     return ownership(cluster).filter(OwnershipResolver::isOwnedHere).isPresent();
   }
 
-  private Optional<Readiness> latestWithin(Duration limit, ClusterObserved observed) {
+  private Optional<Readiness> latestResultWithin(Duration limit, ClusterObserved observed) {
     return latest(clusterId(observed))
         .filter(readiness -> time.nanoTime() - readiness.askedNanos() < limit.toNanos());
   }
@@ -476,10 +476,10 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       UnaryOperator<OwnershipRecord> adjustRecord)
       throws InterruptedException {
     Cluster cluster = observed.observations().cluster();
-    OwnershipResolver found = ownership(cluster, inspectNode, adjustRecord);
+    OwnershipResolver resolvedOwnership = ownership(cluster, inspectNode, adjustRecord);
     OwnershipResolver ownership =
-        markerReconciler.test(observed, found)
-            ? found
+        markerReconciler.test(observed, resolvedOwnership)
+            ? resolvedOwnership
             : ownership(cluster, inspectNode, adjustRecord);
     List<ClientProblem> problems = clientProblems.apply(cluster.id());
     checkedProblems.put(cluster.id(), problems);
@@ -497,19 +497,19 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
                 .withArchiveGaps(gaps),
             ownership,
             time.now());
-    Optional<Readiness> last = latest(cluster.id());
+    Optional<Readiness> lastReadiness = latest(cluster.id());
     Readiness now =
         readiness.withRetention(
             new StandbyRetentionRules(
                     observed.observations(),
                     ownership.servers(),
-                    slotNames.get(),
-                    last.orElse(Readiness.NO_FINDINGS),
+                    slotNameSupplier.get(),
+                    lastReadiness.orElse(Readiness.NO_FINDINGS),
                     readiness)
                 .evaluate());
     known.compute(cluster.id(), (id, before) -> nextState(observed, ownership, before, now));
-    if (!last.map(Readiness::findings).equals(Optional.of(now.findings()))) {
-      listeners.accept(new ReadinessChanged(cluster, now));
+    if (!lastReadiness.map(Readiness::findings).equals(Optional.of(now.findings()))) {
+      changeListener.accept(new ReadinessChanged(cluster, now));
     }
     return now;
   }

@@ -67,16 +67,16 @@ final class ReadinessQueries {
       ) known(program, sign, command, there) where there
       """;
 
-  private static final Map<Kind, String> QUERIES = new EnumMap<>(Kind.class);
+  private static final Map<Kind, String> QUERIES_BY_KIND = new EnumMap<>(Kind.class);
 
   static {
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.SERVER,
         """
         select case when pg_is_in_recovery() then 'standby' else 'primary' end,
           current_setting('server_version_num'), quote_ident(current_user)
         """);
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.SETTING,
         """
         select name,
@@ -85,11 +85,11 @@ final class ReadinessQueries {
         from pg_settings where name in ('%s')
         """
             .formatted(String.join("', '", ServerInspection.SETTINGS)));
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.DATABASE,
         "select quote_ident(current_database()), pg_postmaster_start_time()::text, ''");
     // It goes before ALTER SYSTEM: PostgreSQL manual, 19.1.4 "Parameter Interaction via the Shell".
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.COMMAND_LINE,
         """
         select name,
@@ -98,7 +98,7 @@ final class ReadinessQueries {
           name in ('default_transaction_read_only', 'primary_conninfo', 'synchronous_standby_names')
           or name = 'synchronous_commit' and setting in ('off', 'local'))
         """);
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.REPLAY,
         """
         select wait_event,
@@ -113,14 +113,14 @@ final class ReadinessQueries {
         from pg_stat_activity where backend_type = 'startup'
         """
             .formatted(ReplayProgress.RESTORE_COMMAND_WAIT, ReplayProgress.CONFLICT_REGEX));
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.RECEIVER,
         "select %s, sender_host, sender_port::text from pg_stat_wal_receiver where status is distinct from 'connecting'"
             .formatted(Receiver.NAME));
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.SENDER, "select application_name, state, host(client_addr) from pg_stat_replication");
     // As Quiescing counts them.
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.SUPERUSER_SESSION,
         """
         select usename::text, application_name, pid::text
@@ -128,21 +128,21 @@ final class ReadinessQueries {
         where backend_type = 'client backend' and pid <> pg_backend_pid()
           and not (usename = session_user and application_name = 'failover-dashboard')
         """);
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.SLOT,
         """
         select slot_name::text, case when restart_lsn is null then 'keeps nothing' end,
           case when active and not temporary then 'used' end
         from pg_replication_slots where slot_type = 'physical'
         """);
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.SLOT_RETENTION,
         """
         select slot_name::text, pg_wal_lsn_diff(restart_lsn, '0/0')::bigint::text,
           extract(epoch from now() - (to_jsonb(s) ->> 'inactive_since')::timestamptz)::bigint::text
         from pg_replication_slots s where slot_type = 'physical' and restart_lsn is not null
         """);
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.CLIENT,
         """
         select distinct host(client_addr), '', '' from pg_stat_activity
@@ -151,7 +151,7 @@ final class ReadinessQueries {
           and application_name !~ '^failover-dashboard$|slotsync worker$'
         """);
     // The status is that of the last command: "|| false" or a pipe hides the one of ssh.
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.FATAL_COMMAND,
         """
         select name, '', '' from pg_settings
@@ -161,7 +161,7 @@ final class ReadinessQueries {
             or setting ~ '\\mexit\\s+(12[6-9]|1[3-9]\\d|2\\d\\d)\\M')
         """);
     // The library's own version, whatever the locale; "C" and its like sort by bytes.
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.LOCALES,
         """
         select pg_collation_actual_version(oid), '', '' from pg_collation
@@ -171,7 +171,7 @@ final class ReadinessQueries {
         limit 1
         """);
     // What a standby copied from its primary is dropped there: slot.c, ReplicationSlotDrop.
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.LOST_SLOT,
         """
         select slot_name::text, coalesce(to_jsonb(s) ->> 'invalidation_reason', 'lost'), ''
@@ -180,7 +180,7 @@ final class ReadinessQueries {
           and not (pg_is_in_recovery() and coalesce((to_jsonb(s) ->> 'synced')::bool, false))
         """
             .formatted(JdbcReplicationSlots.INVALIDATED_CONDITION));
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.XMIN_SLOT,
         """
         select slot_name::text, coalesce(xmin, catalog_xmin)::text, '' from pg_replication_slots
@@ -189,7 +189,7 @@ final class ReadinessQueries {
     // Ready on a standby: PostgreSQL manual, 29.3 "Logical Replication Failover". The extension
     // pg_failover_slots, for versions before that, has a slot active there until it is (its README,
     // "How to check the standby is ready").
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.LOGICAL_SLOT,
         """
         select slot_name::text, database::text,
@@ -201,36 +201,36 @@ final class ReadinessQueries {
         from pg_replication_slots s where slot_type = 'logical' and not temporary
         """
             .replace("{invalidated}", JdbcReplicationSlots.INVALIDATED_CONDITION));
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.SUBSCRIPTION,
         "select subname::text, datname::text, remedy from (%s) s"
             .formatted(FencingStandbyNames.ALL_SUBSCRIPTIONS_SQL));
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.UNHELD_ROLE,
         "select owner, remedy, '' from (%s) u".formatted(FencingStandbyNames.BYPASSING_OWNERS_SQL));
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.LOOSE_ROLE,
         "select owner, remedy, '' from (%s) l"
             .formatted(FencingStandbyNames.ASYNCHRONOUS_OWNERS_SQL));
 
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.POSITION,
         """
         select pg_wal_lsn_diff(greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()),
           '0/0')::bigint::text, '', ''
         where pg_is_in_recovery()
         """);
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.PREPARED,
         "select replace(gid, '''', ''''''), database::text, '' from pg_prepared_xacts");
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.PASSWORD_END,
         """
         select rolname::text, rolvaliduntil::date::text, '' from pg_roles
         where rolvaliduntil < now() + interval '30 days'
           and (rolname = session_user or rolname in (select usename from pg_stat_replication))
         """);
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.ARCHIVE_FAILURE,
         """
         select last_failed_wal, last_failed_time::timestamptz(0)::text, '' from pg_stat_archiver
@@ -238,21 +238,21 @@ final class ReadinessQueries {
           and current_setting('archive_mode') <> 'off'
           and (not pg_is_in_recovery() or current_setting('archive_mode') = 'always')
         """);
-    QUERIES.put(Kind.MANAGER, MANAGER_DETECTION_SQL);
-    QUERIES.put(
+    QUERIES_BY_KIND.put(Kind.MANAGER, MANAGER_DETECTION_SQL);
+    QUERIES_BY_KIND.put(
         Kind.PGPOOL,
         """
         select 'the extension ' || extname, '', '' from pg_extension
         where extname in ('pgpool_recovery', 'pgpool_adm')
         union all select 'the role pgpool', '', '' where to_regrole('pgpool') is not null
         """);
-    QUERIES.put(
+    QUERIES_BY_KIND.put(
         Kind.HOLD,
         "select hold, '', '' from (%s) holds".formatted(OwnershipMarkerWriter.MARKERS_SQL));
   }
 
   private static final String COMBINED_SQL =
-      QUERIES.entrySet().stream()
+      QUERIES_BY_KIND.entrySet().stream()
           .map(query ->
               "select '%s', * from (%s) as q%d(a, b, c)"
                   .formatted(query.getKey(), query.getValue(), query.getKey().ordinal()))
@@ -401,11 +401,11 @@ final class ReadinessQueries {
   private static void checkUpstream(Connection connection, List<Fact> facts) throws SQLException {
     Predicate<Fact> isUpstream =
         fact -> fact.kind() == Kind.SETTING && fact.name().equals("primary_conninfo");
-    List<Fact> upstreams = facts.stream().filter(isUpstream).toList();
-    facts.removeAll(upstreams);
-    for (Fact upstream : upstreams) {
+    List<Fact> upstreamFacts = facts.stream().filter(isUpstream).toList();
+    facts.removeAll(upstreamFacts);
+    for (Fact upstreamFact : upstreamFacts) {
       try {
-        ConnectionString conninfo = ConnectionString.parse(upstream.value());
+        ConnectionString conninfo = ConnectionString.parse(upstreamFact.value());
         if (conninfo.checksHost()) {
           facts.add(new Fact(Kind.CHECKS_HOST, "", "", ""));
         }

@@ -29,21 +29,21 @@ import org.postgresql.ssl.PGjdbcHostnameVerifier;
  * @param named whether it is valid for the node's replication host
  */
 record ServerCertificate(Instant end, boolean named) {
-  private static final int REQUEST_LENGTH = 8;
+  private static final int SSL_REQUEST_LENGTH = 8;
   private static final int SSL_REQUEST_CODE = 80_877_103;
   private static final int SSL_SUPPORTED = 'S';
 
   /** Empty where the server offers no encryption, or shows no certificate now. */
   static Optional<ServerCertificate> fetch(Node node, Duration timeout) {
     HostPort address = node.address();
-    int millis = Math.toIntExact(timeout.toMillis());
+    int timeoutMillis = Math.toIntExact(timeout.toMillis());
     try (Socket plainSocket = new Socket()) {
-      plainSocket.connect(new InetSocketAddress(address.host(), address.port()), millis);
-      plainSocket.setSoTimeout(millis);
-      DataOutputStream request = new DataOutputStream(plainSocket.getOutputStream());
-      request.writeInt(REQUEST_LENGTH);
-      request.writeInt(SSL_REQUEST_CODE);
-      request.flush();
+      plainSocket.connect(new InetSocketAddress(address.host(), address.port()), timeoutMillis);
+      plainSocket.setSoTimeout(timeoutMillis);
+      DataOutputStream requestStream = new DataOutputStream(plainSocket.getOutputStream());
+      requestStream.writeInt(SSL_REQUEST_LENGTH);
+      requestStream.writeInt(SSL_REQUEST_CODE);
+      requestStream.flush();
       if (new DataInputStream(plainSocket.getInputStream()).read() != SSL_SUPPORTED) {
         return Optional.empty();
       }

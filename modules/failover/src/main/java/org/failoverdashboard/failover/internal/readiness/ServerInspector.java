@@ -38,11 +38,11 @@ final class ServerInspector {
 
   private record Size(Optional<Long> bytes, long readNanos) {}
 
-  private final Map<NodeId, Size> sizes = new ConcurrentHashMap<>();
+  private final Map<NodeId, Size> dataSizes = new ConcurrentHashMap<>();
   private final NodeConnections connections;
   private final MonitoringService monitoring;
   private final UnloggedTableFinder unlogged;
-  private final AlterSystemCheck settings;
+  private final AlterSystemCheck alterSystemCheck;
   private final Time time;
   private final Map<NodeId, Certificate> certificates = new ConcurrentHashMap<>();
 
@@ -51,7 +51,7 @@ final class ServerInspector {
     this.connections = connections;
     this.monitoring = monitoring;
     this.unlogged = new UnloggedTableFinder(connections, threads, time);
-    this.settings = new AlterSystemCheck(connections, time);
+    this.alterSystemCheck = new AlterSystemCheck(connections, time);
     this.time = time;
   }
 
@@ -70,18 +70,18 @@ final class ServerInspector {
         node.id().equals(observed.observations().cluster().primary())
             && !observed.observations().others().isEmpty();
     return mayBeCopied && inspection.refusal() == null
-        ? inspection.and(dataSize(node))
+        ? inspection.and(dataSizeFacts(node))
         : inspection;
   }
 
   /** Cached, because the server reads the size of every file. */
-  private List<Fact> dataSize(Node primary) {
+  private List<Fact> dataSizeFacts(Node primary) {
     long now = time.nanoTime();
-    sizes.values().removeIf(size -> now - size.readNanos() > SIZE_MAX_AGE.toNanos());
-    Size size = sizes.get(primary.id());
+    dataSizes.values().removeIf(size -> now - size.readNanos() > SIZE_MAX_AGE.toNanos());
+    Size size = dataSizes.get(primary.id());
     if (size == null) {
       size = new Size(DataSize.read(connections, primary), now);
-      sizes.put(primary.id(), size);
+      dataSizes.put(primary.id(), size);
     }
     return size.bytes().stream()
         .map(bytes -> new Fact(Kind.DATA_SIZE, bytes.toString(), "", ""))
@@ -102,7 +102,7 @@ final class ServerInspector {
   boolean testAlterSystem(List<ServerInspection> servers, Duration maxAge) {
     boolean changed = false;
     for (ServerInspection server : servers) {
-      changed |= settings.runIfDue(server, maxAge);
+      changed |= alterSystemCheck.runIfDue(server, maxAge);
     }
     return changed;
   }
@@ -131,11 +131,11 @@ final class ServerInspector {
       return inspection
           .and(certificateFacts(node))
           .and(unloggedTables)
-          .and(settings.lastResult(node));
+          .and(alterSystemCheck.lastResult(node));
     } catch (SQLException failure) {
-      String state = String.valueOf(failure.getSQLState());
+      String sqlState = String.valueOf(failure.getSQLState());
       String message = String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
-      return failedInspection(node, state, message);
+      return failedInspection(node, sqlState, message);
     }
   }
 
@@ -149,13 +149,13 @@ final class ServerInspector {
     long now = time.nanoTime();
     certificates
         .values()
-        .removeIf(cached -> now - cached.askedNanos() > CERTIFICATE_MAX_AGE.toNanos());
-    Certificate cached = certificates.get(node.id());
-    if (cached == null) {
-      cached = new Certificate(ServerCertificate.fetch(node, QUERY_TIMEOUT), now);
-      certificates.put(node.id(), cached);
+        .removeIf(cachedEntry -> now - cachedEntry.askedNanos() > CERTIFICATE_MAX_AGE.toNanos());
+    Certificate cachedEntry = certificates.get(node.id());
+    if (cachedEntry == null) {
+      cachedEntry = new Certificate(ServerCertificate.fetch(node, QUERY_TIMEOUT), now);
+      certificates.put(node.id(), cachedEntry);
     }
-    return cached.shown().stream().flatMap(certificate -> toFacts(node, certificate)).toList();
+    return cachedEntry.shown().stream().flatMap(certificate -> toFacts(node, certificate)).toList();
   }
 
   private Stream<Fact> toFacts(Node node, ServerCertificate certificate) {

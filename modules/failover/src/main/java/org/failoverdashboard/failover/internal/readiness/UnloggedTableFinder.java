@@ -46,7 +46,7 @@ final class UnloggedTableFinder {
   private final NodeConnections connections;
   private final ThreadFactory threads;
   private final Time time;
-  private final Map<NodeId, Asked> asked = new ConcurrentHashMap<>();
+  private final Map<NodeId, Asked> lastScans = new ConcurrentHashMap<>();
 
   UnloggedTableFinder(NodeConnections connections, ThreadFactory threads, Time time) {
     this.connections = connections;
@@ -57,12 +57,12 @@ final class UnloggedTableFinder {
   /** What was found last; begins to ask again when that is long ago. */
   List<Fact> cachedFacts(Node primary) {
     long now = time.nanoTime();
-    Asked last = asked.get(primary.id());
-    List<Fact> cachedFacts = last == null ? List.of() : last.found();
-    if (last == null || now - last.nanos() > REFRESH_INTERVAL.toNanos()) {
-      asked.put(primary.id(), new Asked(cachedFacts, now));
+    Asked lastScan = lastScans.get(primary.id());
+    List<Fact> cachedFacts = lastScan == null ? List.of() : lastScan.found();
+    if (lastScan == null || now - lastScan.nanos() > REFRESH_INTERVAL.toNanos()) {
+      lastScans.put(primary.id(), new Asked(cachedFacts, now));
       threads
-          .newThread(() -> asked.put(primary.id(), new Asked(queryDatabases(primary), now)))
+          .newThread(() -> lastScans.put(primary.id(), new Asked(queryDatabases(primary), now)))
           .start();
     }
     return cachedFacts;
@@ -71,12 +71,12 @@ final class UnloggedTableFinder {
   private List<Fact> queryDatabases(Node primary) {
     List<Fact> facts = new ArrayList<>();
     try {
-      String databases =
+      String databaseNames =
           connections.withNewConnection(primary, QUERY_TIMEOUT, it -> text(it, DATABASES_SQL));
-      for (String database : databases.split("/")) {
-        String count = countUnloggedTables(database, primary);
-        if (!count.equals("0")) {
-          facts.add(new Fact(Kind.UNLOGGED, database, count, ""));
+      for (String database : databaseNames.split("/")) {
+        String tableCount = countUnloggedTables(database, primary);
+        if (!tableCount.equals("0")) {
+          facts.add(new Fact(Kind.UNLOGGED, database, tableCount, ""));
         }
       }
     } catch (SQLException failure) {

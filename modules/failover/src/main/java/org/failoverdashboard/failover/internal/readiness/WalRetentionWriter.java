@@ -21,7 +21,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 /** Applies {@link WalRetentionRules} to the servers of a cluster. */
 final class WalRetentionWriter {
   private static final System.Logger LOG = System.getLogger(WalRetentionWriter.class.getName());
-  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
 
   private final NodeConnections connections;
   private final EventEmitter emitter;
@@ -41,23 +41,23 @@ final class WalRetentionWriter {
 
   /** Returns whether a server was changed. The next readiness check retries a failure. */
   boolean apply(Cluster cluster, List<ServerInspection> servers) {
-    boolean changed = false;
+    boolean settingsChanged = false;
     for (ServerInspection server : servers) {
       Optional<String> statement = WalRetentionRules.change(cluster.policy(), server);
       if (statement.isPresent()) {
-        changed |= execute(cluster, server.node(), statement.get());
+        settingsChanged |= executeOnNode(cluster, server.node(), statement.get());
       } else {
         unconfirmedStatements.remove(server.node().id());
       }
     }
-    return changed;
+    return settingsChanged;
   }
 
-  private boolean execute(Cluster cluster, Node node, String statement) {
+  private boolean executeOnNode(Cluster cluster, Node node, String statement) {
     try {
       connections.withNewConnection(
           node,
-          TIMEOUT,
+          QUERY_TIMEOUT,
           session -> {
             Sql.execute(session, statement);
             return NodeSql.text(session, AlterSystem.RELOAD_SQL);

@@ -63,7 +63,7 @@ public final class AuditedDatabase {
                 connection -> {
                   T result = work.apply(connection);
                   events.addAll(eventFactory.apply(result));
-                  append(connection, events);
+                  appendEvents(connection, events);
                   return result;
                 }));
     events.forEach(emitter::publish);
@@ -94,7 +94,7 @@ public final class AuditedDatabase {
             Transactions.call(
                 source,
                 connection -> {
-                  append(connection, events);
+                  appendEvents(connection, events);
                   if (Sql.update(connection, sql, parameters) > 0) {
                     return true;
                   }
@@ -107,7 +107,7 @@ public final class AuditedDatabase {
     return changed;
   }
 
-  private void append(Connection connection, List<DomainEvent> events) throws SQLException {
+  private void appendEvents(Connection connection, List<DomainEvent> events) throws SQLException {
     if (!events.isEmpty()) {
       eventStore.append(connection, events);
     }

@@ -150,22 +150,22 @@ final class FailoverQueries {
 
   /** Empty of a cluster that is no longer in the inventory. */
   private Optional<FailoverClaim> readClaim(ResultSet row, long token) throws SQLException {
-    UUID id = row.getObject(1, UUID.class);
-    UUID incident = row.getObject(2, UUID.class);
+    UUID failoverId = row.getObject(1, UUID.class);
+    UUID incidentId = row.getObject(2, UUID.class);
     long term = row.getLong(4);
-    UUID target = row.getObject(5, UUID.class);
+    UUID targetNodeId = row.getObject(5, UUID.class);
     Optional<Cluster> cluster = inventory.cluster(new ClusterId(row.getObject(3, UUID.class)));
     if (cluster.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
         new FailoverClaim(
-            id,
-            incident,
+            failoverId,
+            incidentId,
             term,
             TopologyRowMapper.read(row, cluster.get()),
             token,
-            target == null ? null : new NodeId(target)));
+            targetNodeId == null ? null : new NodeId(targetNodeId)));
   }
 
   Set<ClusterId> clustersFailingOver() throws FailoverLogException {
@@ -185,11 +185,11 @@ final class FailoverQueries {
   /** The first column is the cluster's id. The last row of each cluster counts. */
   private <T> Map<ClusterId, T> readByCluster(String sql, Sql.RowMapper<T> mapper)
       throws FailoverLogException {
-    Map<ClusterId, T> values = new HashMap<>();
+    Map<ClusterId, T> valuesByCluster = new HashMap<>();
     statements
         .read(sql, row -> Map.entry(row.getObject(1, UUID.class), mapper.from(row)))
-        .forEach(entry -> values.put(new ClusterId(entry.getKey()), entry.getValue()));
-    return values;
+        .forEach(entry -> valuesByCluster.put(new ClusterId(entry.getKey()), entry.getValue()));
+    return valuesByCluster;
   }
 
   Set<Integer> ambiguousTimelines(ClusterId cluster) throws FailoverLogException {
@@ -226,14 +226,14 @@ final class FailoverQueries {
     UUID cluster = rejoinCandidate.cluster().value();
     UUID node = rejoinCandidate.node().value();
     if (rejoinCandidate.failover() == null) {
-      return update(MARK_FENCED_REJOINED_SQL, cluster, node);
+      return updateAnyRows(MARK_FENCED_REJOINED_SQL, cluster, node);
     }
     String sql = rejoinCandidate.passedOver() ? MARK_SKIPPED_REJOINED_SQL : MARK_REJOINED_SQL;
-    return update(sql, cluster, node, rejoinCandidate.failover(), node);
+    return updateAnyRows(sql, cluster, node, rejoinCandidate.failover(), node);
   }
 
   boolean markCommitsResumed(UUID failoverId) throws FailoverLogException {
-    return update(
+    return updateAnyRows(
         "update failover set awaits_standby = false where id = ? and awaits_standby", failoverId);
   }
 
@@ -247,13 +247,13 @@ final class FailoverQueries {
 
   void recordRejoinFailure(NodeId node, @Nullable String cause) throws FailoverLogException {
     if (cause == null) {
-      update("delete from rejoin_failure where node_id = ?", node.value());
+      updateAnyRows("delete from rejoin_failure where node_id = ?", node.value());
     } else {
-      update(RECORD_REJOIN_FAILURE_SQL, cause, node.value());
+      updateAnyRows(RECORD_REJOIN_FAILURE_SQL, cause, node.value());
     }
   }
 
-  private boolean update(String sql, Object... parameters) throws FailoverLogException {
+  private boolean updateAnyRows(String sql, Object... parameters) throws FailoverLogException {
     return statements.updateWithoutLease(sql, parameters) > 0;
   }
 }

@@ -68,7 +68,7 @@ final class FailoverRedoLog {
   private final String instanceName;
 
   /** In the order in which they began. */
-  private final Map<UUID, Recorded> recorded = new LinkedHashMap<>();
+  private final Map<UUID, Recorded> entriesByFailover = new LinkedHashMap<>();
 
   FailoverRedoLog(LeaseGuardedStatements statements, String instanceName) {
     this.statements = statements;
@@ -79,10 +79,10 @@ final class FailoverRedoLog {
 
   /** Remembers a new failover, with the statement that recreates its row if it is missing. */
   synchronized void recordStart(FailoverClaim claim, String sql, @Nullable Object... values) {
-    recorded.put(claim.id(), new Recorded(claim));
+    entriesByFailover.put(claim.id(), new Recorded(claim));
     append(claim, sql, values);
-    if (recorded.size() > MAX_ENTRIES) {
-      recorded.remove(recorded.keySet().iterator().next());
+    if (entriesByFailover.size() > MAX_ENTRIES) {
+      entriesByFailover.remove(entriesByFailover.keySet().iterator().next());
     }
   }
 
@@ -91,7 +91,7 @@ final class FailoverRedoLog {
    * again but must not restart.
    */
   synchronized boolean hasStarted(UUID failoverId) {
-    return recorded.containsKey(failoverId);
+    return entriesByFailover.containsKey(failoverId);
   }
 
   void append(FailoverClaim claim, String sql, @Nullable Object... values) {
@@ -116,7 +116,7 @@ final class FailoverRedoLog {
 
   /** Ignores failovers that another instance started. */
   private synchronized void updateEntry(FailoverClaim claim, Consumer<Recorded> update) {
-    Recorded entry = recorded.get(claim.id());
+    Recorded entry = entriesByFailover.get(claim.id());
     if (entry != null) {
       update.accept(entry);
     }
@@ -125,25 +125,25 @@ final class FailoverRedoLog {
   // ---- recording it again
 
   /** Rewrites failovers that are missing, or that ended but are stored as running. */
-  List<Redone> restore(long token) throws FailoverLogException {
-    return restore(snapshotEntries(), token, false);
+  List<Redone> restoreFailovers(long token) throws FailoverLogException {
+    return restoreFailovers(snapshotEntries(), token, false);
   }
 
   /**
    * Rewrites one failover, including missing steps. Step order identifies the chosen node, so only
    * the thread that resumes it may call this.
    */
-  List<Redone> restore(FailoverClaim claim) throws FailoverLogException {
+  List<Redone> restoreFailovers(FailoverClaim claim) throws FailoverLogException {
     Known snapshot = snapshotEntries().get(claim.id());
     return snapshot == null
         ? List.of()
-        : restore(Map.of(claim.id(), snapshot), claim.token(), true);
+        : restoreFailovers(Map.of(claim.id(), snapshot), claim.token(), true);
   }
 
-  private List<Redone> restore(Map<UUID, Known> known, long token, boolean steps)
+  private List<Redone> restoreFailovers(Map<UUID, Known> known, long token, boolean steps)
       throws FailoverLogException {
     Map<UUID, Row> unfinishedRows = findUnfinished(known.keySet());
-    List<Redone> restored = new ArrayList<>();
+    List<Redone> restoredFailovers = new ArrayList<>();
     for (Known snapshot : known.values()) {
       FailoverClaim claim = snapshot.redone().claim();
       Row row = unfinishedRows.get(claim.id());
@@ -152,13 +152,13 @@ final class FailoverRedoLog {
         List<Change> changes = snapshot.changes();
         if (statements.applyAtomically(
             token, row.gone() ? changes : changes.subList(1, changes.size()))) {
-          restored.add(snapshot.redone());
+          restoredFailovers.add(snapshot.redone());
         } else if (isPermanentlyLost(row, token)) {
-          forget(claim);
+          removeEntry(claim);
         }
       }
     }
-    return restored;
+    return restoredFailovers;
   }
 
   /**
@@ -171,30 +171,30 @@ final class FailoverRedoLog {
   }
 
   private Map<UUID, Row> findUnfinished(Set<UUID> failoverIds) throws FailoverLogException {
-    Map<UUID, Row> rows = new LinkedHashMap<>();
+    Map<UUID, Row> rowsByFailover = new LinkedHashMap<>();
     if (!failoverIds.isEmpty()) {
-      Object ids = failoverIds.stream().map(UUID::toString).toArray(String[]::new);
+      Object idArray = failoverIds.stream().map(UUID::toString).toArray(String[]::new);
       statements
           .read(
               UNFINISHED_SQL,
               row -> new Row(row.getObject(1, UUID.class), row.getBoolean(2), row.getInt(3)),
-              ids,
+              idArray,
               instanceName)
-          .forEach(row -> rows.put(row.failover(), row));
+          .forEach(row -> rowsByFailover.put(row.failover(), row));
     }
-    return rows;
+    return rowsByFailover;
   }
 
   private synchronized Map<UUID, Known> snapshotEntries() {
     Map<UUID, Known> known = new LinkedHashMap<>();
-    recorded.forEach((id, entry) -> {
+    entriesByFailover.forEach((id, entry) -> {
       Redone redone = new Redone(entry.claim, entry.publishedPrimary);
       known.put(id, new Known(redone, List.copyOf(entry.changes), entry.steps.size(), entry.ended));
     });
     return known;
   }
 
-  private synchronized void forget(FailoverClaim claim) {
-    recorded.remove(claim.id());
+  private synchronized void removeEntry(FailoverClaim claim) {
+    entriesByFailover.remove(claim.id());
   }
 }

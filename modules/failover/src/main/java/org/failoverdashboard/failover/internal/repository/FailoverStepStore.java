@@ -83,11 +83,11 @@ final class FailoverStepStore {
   void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams)
       throws FailoverLogException {
     List<@Nullable Object[]> rows = new ArrayList<>();
-    for (Map.Entry<Node, String> upstream : upstreams.entrySet()) {
-      Node node = upstream.getKey();
+    for (Map.Entry<Node, String> upstreamEntry : upstreams.entrySet()) {
+      Node node = upstreamEntry.getKey();
       rows.add(
           rowValues(
-              claim, FailoverStep.CUT, node, encrypt(node.id().value(), upstream.getValue())));
+              claim, FailoverStep.CUT, node, encrypt(node.id().value(), upstreamEntry.getValue())));
     }
     writeRows(claim, rows);
   }
@@ -183,27 +183,27 @@ final class FailoverStepStore {
   private record Row(FailoverStep step, NodeId node, @Nullable String upstream) {}
 
   FailoverProgress progress(FailoverClaim claim) throws FailoverLogException {
-    Map<NodeId, String> upstreams = new HashMap<>();
+    Map<NodeId, String> upstreamsByNode = new HashMap<>();
     NodeId promotingNode = null;
-    boolean fencing = false;
+    boolean fencingStarted = false;
     boolean heldBack = false;
     for (Row row : statements.read(SELECT_SQL, this::readRow, claim.id())) {
       if (row.upstream() != null) {
-        upstreams.put(row.node(), row.upstream());
+        upstreamsByNode.put(row.node(), row.upstream());
       }
       promotingNode = row.step() == FailoverStep.PROMOTE ? row.node() : promotingNode;
-      fencing |= row.step() == FailoverStep.FENCE;
+      fencingStarted |= row.step() == FailoverStep.FENCE;
       heldBack =
           row.step() != FailoverStep.PROMOTE
               && (heldBack || (promotingNode != null && row.step() == FailoverStep.RESTORE));
     }
-    return new FailoverProgress(promotingNode, fencing, upstreams, heldBack);
+    return new FailoverProgress(promotingNode, fencingStarted, upstreamsByNode, heldBack);
   }
 
   private Row readRow(ResultSet row) throws SQLException {
     UUID node = row.getObject(2, UUID.class);
     byte[] ciphertext = row.getBytes(3);
-    String upstream = ciphertext == null ? null : secretCipher.decrypt(node, ciphertext);
-    return new Row(FailoverStep.valueOf(row.getString(1)), new NodeId(node), upstream);
+    String upstreamConninfo = ciphertext == null ? null : secretCipher.decrypt(node, ciphertext);
+    return new Row(FailoverStep.valueOf(row.getString(1)), new NodeId(node), upstreamConninfo);
   }
 }

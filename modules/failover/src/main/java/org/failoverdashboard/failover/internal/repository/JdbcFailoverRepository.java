@@ -195,7 +195,7 @@ public final class JdbcFailoverRepository
   private final FailoverRedoLog redo;
   private final FailoverStepStore steps;
   private final StandbyUpstreamStore upstreams;
-  private final FailoverQueries rows;
+  private final FailoverQueries queries;
   private final OpenIncidentStore incidents;
   private final String instanceName;
   private final PendingOperationStore pendingOperations;
@@ -220,7 +220,7 @@ public final class JdbcFailoverRepository
     this.redo = new FailoverRedoLog(statements, instanceName);
     this.steps = new FailoverStepStore(statements, redo, secretCipher, instanceName, threads);
     this.upstreams = new StandbyUpstreamStore(database, secretCipher);
-    this.rows = new FailoverQueries(statements, inventory);
+    this.queries = new FailoverQueries(statements, inventory);
     this.incidents = new OpenIncidentStore(statements);
     this.pendingOperations = new PendingOperationStore(statements);
     this.inventory = inventory;
@@ -241,14 +241,14 @@ public final class JdbcFailoverRepository
     }
     Cluster cluster = preFailoverTopology.cluster();
     NodeId target = decision.outcome() == DecisionOutcome.SWITCH_OVER ? decision.subject() : null;
-    List<@Nullable Object> values = new ArrayList<>();
-    values.add(id);
-    values.add(incident);
-    values.add(cluster.id().value());
-    values.add(decision.rule());
-    values.add(decision.reason());
-    values.add(target == null ? null : target.value());
-    values.addAll(Arrays.asList(TopologyRowMapper.toParameters(preFailoverTopology)));
+    List<@Nullable Object> parameters = new ArrayList<>();
+    parameters.add(id);
+    parameters.add(incident);
+    parameters.add(cluster.id().value());
+    parameters.add(decision.rule());
+    parameters.add(decision.reason());
+    parameters.add(target == null ? null : target.value());
+    parameters.addAll(Arrays.asList(TopologyRowMapper.toParameters(preFailoverTopology)));
     UUID clusterId = cluster.id().value();
     long term = cluster.term() + 1;
     int insertedRows =
@@ -256,15 +256,15 @@ public final class JdbcFailoverRepository
             cluster,
             CLAIM_SQL,
             token,
-            prepend(values, clusterId, cluster.term(), cluster.quorumRevision(), id));
+            prepend(parameters, clusterId, cluster.term(), cluster.quorumRevision(), id));
     requireOneRow(insertedRows, termConflictMessage(cluster));
     FailoverClaim claim = new FailoverClaim(id, incident, term, preFailoverTopology, token, target);
-    redo.recordStart(claim, RESTORE_CLAIM_SQL, prepend(values, term, clusterId, term));
+    redo.recordStart(claim, RESTORE_CLAIM_SQL, prepend(parameters, term, clusterId, term));
     return claim;
   }
 
-  private static @Nullable Object[] prepend(List<@Nullable Object> values, Object... first) {
-    return Stream.concat(Arrays.stream(first), values.stream()).toArray();
+  private static @Nullable Object[] prepend(List<@Nullable Object> parameters, Object... first) {
+    return Stream.concat(Arrays.stream(first), parameters.stream()).toArray();
   }
 
   @Override
@@ -396,7 +396,7 @@ public final class JdbcFailoverRepository
       throws FailoverLogException {
     UUID node = standby.id().value();
     UUID id = cluster.id().value();
-    int rows =
+    int insertedRows =
         updateInTerm(
             cluster,
             FOLLOW_INTENT_SQL,
@@ -407,7 +407,7 @@ public final class JdbcFailoverRepository
             id,
             cluster.term(),
             node);
-    requireOneRow(rows, termConflictMessage(cluster));
+    requireOneRow(insertedRows, termConflictMessage(cluster));
   }
 
   @Override
@@ -445,17 +445,17 @@ public final class JdbcFailoverRepository
 
   @Override
   public Set<Integer> ambiguousTimelines(ClusterId cluster) throws FailoverLogException {
-    return rows.ambiguousTimelines(cluster);
+    return queries.ambiguousTimelines(cluster);
   }
 
   @Override
   public Set<Integer> losslessTimelines(ClusterId cluster) throws FailoverLogException {
-    return rows.losslessTimelines(cluster);
+    return queries.losslessTimelines(cluster);
   }
 
   @Override
   public boolean wasRolledBack(ClusterId cluster, long term) throws FailoverLogException {
-    return rows.isRolledBack(cluster, term);
+    return queries.isRolledBack(cluster, term);
   }
 
   private static String termConflictMessage(Cluster cluster) {
@@ -480,7 +480,7 @@ public final class JdbcFailoverRepository
 
   @Override
   public FailoverProgress progress(FailoverClaim claim) throws FailoverLogException {
-    redo.restore(claim).forEach(this::applyRestored);
+    redo.restoreFailovers(claim).forEach(this::applyRestored);
     return steps.progress(claim);
   }
 
@@ -488,7 +488,7 @@ public final class JdbcFailoverRepository
   public void publish(FailoverClaim claim, Node primary, boolean lossless)
       throws FailoverLogException {
     UUID node = primary.id().value();
-    record(
+    updateFailover(
         claim,
         "a later term has started, or this instance is no longer the leader",
         PUBLISH_SQL,
@@ -502,23 +502,23 @@ public final class JdbcFailoverRepository
 
   @Override
   public void awaitsStandby(FailoverClaim claim) throws FailoverLogException {
-    record(claim, ENDED_MESSAGE, AWAITS_STANDBY_SQL, claim.id());
+    updateFailover(claim, ENDED_MESSAGE, AWAITS_STANDBY_SQL, claim.id());
   }
 
   @Override
   public void completed(FailoverClaim claim) throws FailoverLogException {
     String failureMessage = ENDED_MESSAGE + ", or the record of its new primary is lost";
-    record(claim, failureMessage, COMPLETE_SQL, "COMPLETED", null, claim.id());
+    updateFailover(claim, failureMessage, COMPLETE_SQL, "COMPLETED", null, claim.id());
     redo.recordEnd(claim);
   }
 
   @Override
   public void abandoned(FailoverClaim claim, String reason) throws FailoverLogException {
-    record(claim, ENDED_MESSAGE, END_SQL, "ABANDONED", reason, claim.id());
+    updateFailover(claim, ENDED_MESSAGE, END_SQL, "ABANDONED", reason, claim.id());
     redo.recordEnd(claim);
   }
 
-  private void record(
+  private void updateFailover(
       FailoverClaim claim, String failureMessage, String sql, @Nullable Object... values)
       throws FailoverLogException {
     requireOneRow(statements.update(sql, claim.token(), values), failureMessage);
@@ -527,8 +527,8 @@ public final class JdbcFailoverRepository
 
   @Override
   public List<FailoverClaim> running(long token) throws FailoverLogException {
-    redo.restore(token).forEach(this::applyRestored);
-    return rows.runningClaims(token);
+    redo.restoreFailovers(token).forEach(this::applyRestored);
+    return queries.runningClaims(token);
   }
 
   /** Within a term the inventory may have gone back to the old primary with the database. */
@@ -546,12 +546,12 @@ public final class JdbcFailoverRepository
 
   @Override
   public Set<ClusterId> failingOver() throws FailoverLogException {
-    return rows.clustersFailingOver();
+    return queries.clustersFailingOver();
   }
 
   @Override
   public Map<ClusterId, NodeId> promoting() throws FailoverLogException {
-    return rows.promotingNodes();
+    return queries.promotingNodes();
   }
 
   @Override
@@ -571,32 +571,32 @@ public final class JdbcFailoverRepository
 
   @Override
   public Map<ClusterId, Duration> timeSinceLastFailover() throws FailoverLogException {
-    return rows.timeSinceLastFailover();
+    return queries.timeSinceLastFailover();
   }
 
   @Override
   public List<RejoinCandidate> rejoinCandidates() throws FailoverLogException {
-    return rows.rejoinCandidates();
+    return queries.rejoinCandidates();
   }
 
   @Override
   public boolean markCommitsResumed(UUID failoverId) throws FailoverLogException {
-    return rows.markCommitsResumed(failoverId);
+    return queries.markCommitsResumed(failoverId);
   }
 
   @Override
   public boolean markRejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException {
-    return rows.markRejoined(rejoinCandidate);
+    return queries.markRejoined(rejoinCandidate);
   }
 
   @Override
   public List<RejoinFailure> rejoinFailures() throws FailoverLogException {
-    return rows.rejoinFailures();
+    return queries.rejoinFailures();
   }
 
   @Override
   public void recordRejoinFailure(NodeId node, @Nullable String cause) throws FailoverLogException {
-    rows.recordRejoinFailure(node, cause);
+    queries.recordRejoinFailure(node, cause);
   }
 
   /** Checks that a secret key is available to encrypt upstreams. Needs no lease. */

@@ -70,8 +70,8 @@ public final class LeaseGuardedStatements {
             return statement.executeBatch();
           }
         });
-    for (int count : updateCounts) {
-      requireOneRow(count, failureMessage);
+    for (int updateCount : updateCounts) {
+      requireOneRow(updateCount, failureMessage);
     }
   }
 
@@ -91,9 +91,9 @@ public final class LeaseGuardedStatements {
           connection -> {
             int appliedCount = 0;
             for (Change change : changes) {
-              int rows =
+              int updatedRows =
                   Sql.update(connection, change.sql(), withLease(token, change.values().toArray()));
-              if (rows == 0 && appliedCount == 0) {
+              if (updatedRows == 0 && appliedCount == 0) {
                 return false;
               }
               appliedCount++;
@@ -139,10 +139,10 @@ public final class LeaseGuardedStatements {
 
   /** Prepends the parameters of {@link #LEASE_HELD_CTE}. */
   private @Nullable Object[] withLease(long token, @Nullable Object... parameters) {
-    @Nullable Object[] all =
+    @Nullable Object[] allParameters =
         Arrays.copyOf(new Object[] {LeaderLease.NAME, leaseHolder, token}, 3 + parameters.length);
-    System.arraycopy(parameters, 0, all, 3, parameters.length);
-    return all;
+    System.arraycopy(parameters, 0, allParameters, 3, parameters.length);
+    return allParameters;
   }
 
   static void requireOneRow(int rows, String failureMessage) throws FailoverLogException {

@@ -12,7 +12,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Stores the open incidents in the control database. */
 final class OpenIncidentStore {
-  private static final String INSERT_SQL =
+  private static final String INSERT_INCIDENT_SQL =
       """
       insert into open_incident (cluster_id, incident_id, primary_name) values (?, ?, ?)
       on conflict (cluster_id) do nothing
@@ -24,14 +24,14 @@ final class OpenIncidentStore {
   private static final Duration ACQUIRE_TIMEOUT = Duration.ofSeconds(2);
 
   private final LeaseGuardedStatements statements;
-  private final Semaphore permits = new Semaphore(MAX_CONCURRENT_WRITES, true);
+  private final Semaphore writePermits = new Semaphore(MAX_CONCURRENT_WRITES, true);
 
   OpenIncidentStore(LeaseGuardedStatements statements) {
     this.statements = statements;
   }
 
   void recordOpened(RecordedIncident incident) throws FailoverLogException {
-    update(INSERT_SQL, incident.cluster().value(), incident.id(), incident.primary());
+    update(INSERT_INCIDENT_SQL, incident.cluster().value(), incident.id(), incident.primary());
   }
 
   void recordEnded(UUID incident) throws FailoverLogException {
@@ -40,7 +40,7 @@ final class OpenIncidentStore {
 
   private void update(String sql, Object... parameters) throws FailoverLogException {
     try {
-      if (!permits.tryAcquire(ACQUIRE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!writePermits.tryAcquire(ACQUIRE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new FailoverLogException(Kind.UNAVAILABLE, "the control database is overloaded");
       }
     } catch (InterruptedException interrupted) {
@@ -51,7 +51,7 @@ final class OpenIncidentStore {
     try {
       statements.updateWithoutLease(sql, parameters);
     } finally {
-      permits.release();
+      writePermits.release();
     }
   }
 

@@ -34,7 +34,7 @@ public final class PendingOperationStore {
    * while one is running. End times in the future predate a clock correction. The select does not
    * see the update's changes (PostgreSQL manual, 7.8.4).
    */
-  private static final String WAITING_SQL =
+  private static final String WAITING_OPERATIONS_SQL =
       """
       with overtaken as (
         update operation
@@ -111,7 +111,7 @@ public final class PendingOperationStore {
               .formatted(DEADLINE_SQL);
 
   /** Clears the published primary, so that no clients are routed to the cluster. */
-  private static final String WITHDRAW_SQL =
+  private static final String WITHDRAW_PRIMARY_SQL =
       LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           update cluster set primary_node = null, term = term + 1
@@ -125,7 +125,7 @@ public final class PendingOperationStore {
   }
 
   public List<PendingOperation> waiting() throws FailoverLogException {
-    return statements.read(WAITING_SQL, PendingOperationStore::readOperation);
+    return statements.read(WAITING_OPERATIONS_SQL, PendingOperationStore::readOperation);
   }
 
   void handToPatroni(PendingOperation operation, UUID incident, long token)
@@ -138,7 +138,7 @@ public final class PendingOperationStore {
 
   void recordIntent(PendingOperation operation, Begun next, long token)
       throws FailoverLogException {
-    Begun last = Objects.requireNonNull(operation.across()).begun();
+    Begun lastProgress = Objects.requireNonNull(operation.across()).begun();
     requireOneRow(
         statements.update(
             RECORD_INTENT_SQL,
@@ -150,12 +150,12 @@ public final class PendingOperationStore {
             next.before().port(),
             next.before().slot(),
             operation.id(),
-            last == null ? null : last.step().name()),
+            lastProgress == null ? null : lastProgress.step().name()),
         "the operation, the cluster or the leader instance has changed");
   }
 
   void withdrawPrimary(ClusterId cluster, long token) throws FailoverLogException {
-    statements.update(WITHDRAW_SQL, token, cluster.value());
+    statements.update(WITHDRAW_PRIMARY_SQL, token, cluster.value());
   }
 
   void recordResult(PendingOperation operation, Decision decision, long token)
@@ -173,12 +173,12 @@ public final class PendingOperationStore {
   }
 
   private static PendingOperation readOperation(ResultSet row) throws SQLException {
-    UUID target = row.getObject("target", UUID.class);
+    UUID targetId = row.getObject("target", UUID.class);
     return new PendingOperation(
         row.getObject("id", UUID.class),
         new ClusterId(row.getObject("cluster_id", UUID.class)),
         PendingOperation.Kind.valueOf(row.getString("kind")),
-        toNodeId(target),
+        toNodeId(targetId),
         Set.of((String[]) row.getArray("lifts").getArray()),
         new Actor(row.getString("ordered_kind"), row.getString("ordered_by")),
         row.getString("reason"),
@@ -188,23 +188,23 @@ public final class PendingOperationStore {
 
   private static @Nullable ClusterSwitchover readClusterSwitchover(ResultSet row)
       throws SQLException {
-    UUID successor = row.getObject("successor", UUID.class);
-    String step = row.getString("step");
-    if (successor == null) {
+    UUID successorId = row.getObject("successor", UUID.class);
+    String stepName = row.getString("step");
+    if (successorId == null) {
       return null;
     }
     Begun begun =
-        step == null
+        stepName == null
             ? null
             : new Begun(
-                Step.valueOf(step),
+                Step.valueOf(stepName),
                 row.getObject("incident_id", UUID.class),
                 new NodeId(row.getObject("step_leader", UUID.class)),
                 new PatroniStandbyConfig(
                     row.getString("followed_host"),
                     row.getString("followed_port"),
                     row.getString("followed_slot")));
-    return new ClusterSwitchover(new ClusterId(successor), begun, row.getBoolean("late"));
+    return new ClusterSwitchover(new ClusterId(successorId), begun, row.getBoolean("late"));
   }
 
   private static @Nullable NodeId toNodeId(@Nullable UUID id) {

@@ -15,7 +15,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Stores each standby's {@code primary_conninfo}, encrypted. */
 public final class StandbyUpstreamStore implements ReplicationSlotReconciler.NodeSettingStore {
-  private static final String UPSERT_SQL =
+  private static final String UPSERT_UPSTREAM_SQL =
       """
       insert into node_upstream (node_id, upstream)
       select id, ? from node where id = ?
@@ -25,7 +25,7 @@ public final class StandbyUpstreamStore implements ReplicationSlotReconciler.Nod
 
   private final DataSource database;
   private final SecretCipher secretCipher;
-  private final Map<NodeId, String> last = new ConcurrentHashMap<>();
+  private final Map<NodeId, String> cachedUpstreams = new ConcurrentHashMap<>();
 
   public StandbyUpstreamStore(DataSource database, SecretCipher secretCipher) {
     this.database = database;
@@ -47,13 +47,13 @@ public final class StandbyUpstreamStore implements ReplicationSlotReconciler.Nod
             // Encrypted with another key.
           }
         });
-    last.putAll(upstreams);
+    cachedUpstreams.putAll(upstreams);
     return upstreams;
   }
 
   /** Returns the cached value, for use while the control database is unavailable. */
   Optional<String> cachedUpstream(NodeId node) {
-    return Optional.ofNullable(last.get(node));
+    return Optional.ofNullable(cachedUpstreams.get(node));
   }
 
   /** Stores nothing without a secret key. A readiness check reports the missing key. */
@@ -65,7 +65,7 @@ public final class StandbyUpstreamStore implements ReplicationSlotReconciler.Nod
     } catch (MissingSecretException missingSecret) {
       return;
     }
-    Sql.update(database, UPSERT_SQL, ciphertext, node.value());
-    last.put(node, upstream);
+    Sql.update(database, UPSERT_UPSTREAM_SQL, ciphertext, node.value());
+    cachedUpstreams.put(node, upstream);
   }
 }

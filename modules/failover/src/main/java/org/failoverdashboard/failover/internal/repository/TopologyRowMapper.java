@@ -81,15 +81,15 @@ final class TopologyRowMapper {
 
   private static @Nullable ManualFailoverRequest readManualRequest(ResultSet row)
       throws SQLException {
-    String kind = row.getString("order_actor_kind");
-    if (kind == null) {
+    String actorKind = row.getString("order_actor_kind");
+    if (actorKind == null) {
       return null;
     }
-    UUID target = row.getObject("order_target", UUID.class);
+    UUID targetId = row.getObject("order_target", UUID.class);
     return new ManualFailoverRequest(
-        new Actor(kind, row.getString("order_actor")),
+        new Actor(actorKind, row.getString("order_actor")),
         row.getString("order_reason"),
-        target == null ? null : new NodeId(target),
+        targetId == null ? null : new NodeId(targetId),
         Set.copyOf(toStringList(row.getArray("order_lifts"))));
   }
 

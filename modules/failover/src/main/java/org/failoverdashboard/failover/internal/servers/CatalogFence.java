@@ -46,7 +46,7 @@ final class CatalogFence {
       """;
 
   /** Selects the statements that complete the fence. */
-  private static final String CHANGES_SQL =
+  private static final String CATALOG_CHANGES_SQL =
       """
       select null, 'ALTER ' || owner || ' RESET ' || name from (%s) own where off
       union all select null, 'ALTER ROLE ALL SET ' || name || ' = on' from (%s) started
@@ -97,7 +97,7 @@ final class CatalogFence {
   private static List<Change> readChanges(Connection connection) throws SQLException {
     List<Change> changes = new ArrayList<>();
     try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(CHANGES_SQL)) {
+        ResultSet row = statement.executeQuery(CATALOG_CHANGES_SQL)) {
       while (row.next()) {
         changes.add(new Change(row.getString(1), row.getString(2)));
       }
@@ -120,8 +120,8 @@ final class CatalogFence {
    * suspended.
    */
   private static boolean tryApply(Connection connection, String sql) throws SQLException {
-    String names = ConfigurationFence.readSettings(connection).names();
-    if (names == null || !FencingStandbyNames.isFencingValue(names)) {
+    String standbyNames = ConfigurationFence.readSettings(connection).names();
+    if (standbyNames == null || !FencingStandbyNames.isFencingValue(standbyNames)) {
       return false;
     }
     try {

@@ -40,7 +40,7 @@ final class ConfigurationFence {
   /** insufficient_privilege. */
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
-  private static final String UNSET = "unset";
+  private static final String UNSET_LEVEL = "unset";
 
   /**
    * Matches client sessions other than ours. Sessions that are still authenticating are skipped:
@@ -169,15 +169,15 @@ final class ConfigurationFence {
     List<String> statements = new ArrayList<>(List.of(first));
     statements.addAll(AWAIT_RELOAD_STATEMENTS);
     statements.add("select (%s), %s".formatted(last, RELOADED_CONDITION));
-    OptionalInt result =
+    OptionalInt resultAfterReload =
         NodeSql.roundTrip(
             connection,
             row -> row.getBoolean(2) ? OptionalInt.of(row.getInt(1)) : OptionalInt.empty(),
             statements.toArray(String[]::new));
-    if (result.isEmpty()) {
+    if (resultAfterReload.isEmpty()) {
       throw new SQLException(text(connection, RELOAD_FAILURE_REASON_SQL));
     }
-    return result.getAsInt();
+    return resultAfterReload.getAsInt();
   }
 
   /** Fails if the configuration files cannot be read. */
@@ -201,23 +201,23 @@ final class ConfigurationFence {
    *     fence
    */
   static boolean writeSyncSettings(Connection connection, OptionalLong term) throws SQLException {
-    Settings before = readSettings(connection);
-    boolean synchronous = SYNCHRONOUS_LEVELS.contains(before.level());
-    String commitLevel = before.commit() == null ? UNSET : before.commit();
+    Settings oldSettings = readSettings(connection);
+    boolean synchronous = SYNCHRONOUS_LEVELS.contains(oldSettings.level());
+    String commitLevel = oldSettings.commit() == null ? UNSET_LEVEL : oldSettings.commit();
     // Save the previous value first, because the connection may fail in between.
-    writeStandbyNames(connection, before, synchronous ? null : commitLevel, term);
+    writeStandbyNames(connection, oldSettings, synchronous ? null : commitLevel, term);
     if (!synchronous && !enableSynchronousCommit(connection, term.isEmpty())) {
-      writeStandbyNames(connection, before, null, term);
+      writeStandbyNames(connection, oldSettings, null, term);
     }
     return true;
   }
 
   private static void writeStandbyNames(
-      Connection connection, Settings before, @Nullable String commitLevel, OptionalLong term)
+      Connection connection, Settings oldSettings, @Nullable String commitLevel, OptionalLong term)
       throws SQLException {
-    String names = FencingStandbyNames.encode(before.names(), commitLevel, term);
-    if (!names.equals(before.names())) {
-      AlterSystem.write(connection, "synchronous_standby_names", names);
+    String fencingNames = FencingStandbyNames.encode(oldSettings.names(), commitLevel, term);
+    if (!fencingNames.equals(oldSettings.names())) {
+      AlterSystem.write(connection, "synchronous_standby_names", fencingNames);
     }
   }
 
@@ -255,15 +255,15 @@ final class ConfigurationFence {
 
   /** Restores the settings from before any fence or switchover. */
   private static boolean restoreSettings(Connection connection) throws SQLException {
-    String names = readSettings(connection).names();
-    if (names != null && FencingStandbyNames.isFencingValue(names)) {
-      String commitLevel = FencingStandbyNames.replacedCommit(names);
+    String standbyNames = readSettings(connection).names();
+    if (standbyNames != null && FencingStandbyNames.isFencingValue(standbyNames)) {
+      String commitLevel = FencingStandbyNames.replacedCommit(standbyNames);
       if (commitLevel != null) {
         AlterSystem.write(
-            connection, "synchronous_commit", commitLevel.equals(UNSET) ? null : commitLevel);
+            connection, "synchronous_commit", commitLevel.equals(UNSET_LEVEL) ? null : commitLevel);
       }
       AlterSystem.write(
-          connection, "synchronous_standby_names", FencingStandbyNames.replaced(names));
+          connection, "synchronous_standby_names", FencingStandbyNames.replaced(standbyNames));
     }
     AlterSystem.writeAndReload(connection, "default_transaction_read_only", null);
     return true;

@@ -64,19 +64,19 @@ public final class FenceMonitor {
   private final PreflightChecks preflightChecks;
   private final EventEmitter emitter;
   private final Time time;
-  private final Map<NodeId, Writers> writers = new ConcurrentHashMap<>();
+  private final Map<NodeId, Writers> writersByNode = new ConcurrentHashMap<>();
 
   private final Map<NodeId, Try> lastTestCommits = new ConcurrentHashMap<>();
-  private final Map<NodeId, Long> retryNanos = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> testRetryNanos = new ConcurrentHashMap<>();
   private final Map<NodeId, FencedWriteDetector.CommitBaseline> baselines =
       new ConcurrentHashMap<>();
   private final Map<NodeId, Long> acknowledgedNanos = new ConcurrentHashMap<>();
   private final Map<NodeId, WriteCheck.Fenced> publishedChecks = new ConcurrentHashMap<>();
 
-  private final Map<NodeId, Long> reportedNanos = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> writersReportedNanos = new ConcurrentHashMap<>();
   private final Map<NodeId, Long> lossReportedNanos = new ConcurrentHashMap<>();
   private final Map<NodeId, Long> suspicionReportedNanos = new ConcurrentHashMap<>();
-  private final Map<NodeId, Long> retiredNanos = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> fenceCompletedNanos = new ConcurrentHashMap<>();
   private final Map<NodeId, Long> unblockedNanos = new ConcurrentHashMap<>();
 
   @Inject
@@ -119,7 +119,7 @@ public final class FenceMonitor {
       parallelExecutor
           .begin(
               fencedNodes.keySet(),
-              node -> reconcile(node, Objects.requireNonNull(fencedNodes.get(node))))
+              node -> reconcileFence(node, Objects.requireNonNull(fencedNodes.get(node))))
           .await();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
@@ -214,21 +214,21 @@ public final class FenceMonitor {
         && formerPrimary.systemIdentifier().equals(primary.systemIdentifier());
   }
 
-  private Node reconcile(Node node, Replaced formerPrimary) throws NodeOperationException {
+  private Node reconcileFence(Node node, Replaced formerPrimary) throws NodeOperationException {
     Cluster cluster = formerPrimary.cluster();
     Instant startedAt = formerPrimary.startedAt();
-    Try before = lastTestCommits.get(node.id());
-    if (before != null && !startedAt.equals(before.startedAt())) {
-      before = null;
+    Try lastTest = lastTestCommits.get(node.id());
+    if (lastTest != null && !startedAt.equals(lastTest.startedAt())) {
+      lastTest = null;
     }
-    boolean runTestCommit = before == null || shouldRetry(before, node);
-    FencedWriteDetector.CommitBaseline last = before == null ? null : baselines.get(node.id());
+    boolean runTestCommit = lastTest == null || shouldRetryTestCommit(lastTest, node);
+    FencedWriteDetector.CommitBaseline last = lastTest == null ? null : baselines.get(node.id());
     if (runTestCommit) {
       // If the response is lost, the next check would mistake the test commit for a client's.
       baselines.remove(node.id());
     }
     FencedWriteDetector.WriteActivity activity =
-        fencedWriteDetector.check(node, runTestCommit, last);
+        fencedWriteDetector.checkWriters(node, runTestCommit, last);
     if (activity.look() == null) {
       baselines.remove(node.id());
       return node;
@@ -239,14 +239,14 @@ public final class FenceMonitor {
           node.id(), new Try(startedAt, activity.tried() == CommitProbe.CommitOutcome.HELD));
     }
     if (activity.writers() != null) {
-      writers.put(node.id(), new Writers(activity.writers(), time.nanoTime()));
+      writersByNode.put(node.id(), new Writers(activity.writers(), time.nanoTime()));
     }
     if (activity.acknowledged()) {
       acknowledgedNanos.put(node.id(), time.nanoTime());
     }
     publishCheck(cluster, node, activity.tried() != CommitProbe.CommitOutcome.UNKNOWN);
     reportWriters(cluster, node, activity, formerPrimary.by());
-    if (activity.unheld() && claimIfDue(retiredNanos, node)) {
+    if (activity.unheld() && claimIfDue(fenceCompletedNanos, node)) {
       completeFence(cluster, node);
     }
     return node;
@@ -256,8 +256,8 @@ public final class FenceMonitor {
    * A test commit can pass while a busy checkpointer has not yet enabled synchronous waits
    * (PostgreSQL's syncrep.c, {@code SyncRepUpdateSyncStandbysDefined}).
    */
-  private boolean shouldRetry(Try last, Node node) {
-    return !last.held() && claimIfDue(retryNanos, node);
+  private boolean shouldRetryTestCommit(Try lastTest, Node node) {
+    return !lastTest.held() && claimIfDue(testRetryNanos, node);
   }
 
   /**
@@ -265,10 +265,10 @@ public final class FenceMonitor {
    *     between
    */
   private void publishCheck(Cluster cluster, Node node, boolean force) {
-    Try last = lastTestCommits.get(node.id());
-    if (last != null) {
+    Try lastTest = lastTestCommits.get(node.id());
+    if (lastTest != null) {
       Long acknowledgedAt = acknowledgedNanos.get(node.id());
-      boolean fenceHolds = last.held() && (acknowledgedAt == null || !isRecent(acknowledgedAt));
+      boolean fenceHolds = lastTest.held() && (acknowledgedAt == null || !isRecent(acknowledgedAt));
       WriteCheck.Fenced check = new WriteCheck.Fenced(fenceHolds, recentWriters(node));
       if (!check.equals(publishedChecks.put(node.id(), check)) || force) {
         monitoring.recordWriteCheck(
@@ -295,21 +295,21 @@ public final class FenceMonitor {
       Cluster cluster, Node node, FencedWriteDetector.WriteActivity activity, Node primary) {
     String writerNames = activity.writers() == null ? "a disconnected client" : activity.writers();
     if (activity.acknowledged() && claimIfDue(lossReportedNanos, node)) {
-      emit(
+      emitEvent(
           cluster,
           node,
           "node.fenced_writers_ended",
           "%s is fenced, but acknowledged a commit while %s is the primary. The client turned off both default_transaction_read_only and synchronous_commit, wrote to an unlogged table or sent a NOTIFY. Possible clients: %s. These writes will be lost. Route the client to %s, or stop %s on its host"
               .formatted(node.name(), primary.name(), writerNames, primary.name(), node.name()));
     } else if (activity.isSuspected() && claimIfDue(suspicionReportedNanos, node)) {
-      emit(
+      emitEvent(
           cluster,
           node,
           "node.fenced_writers_ended",
           "%s is fenced, but may have acknowledged a commit while %s is the primary. Before PostgreSQL 16, this can also be autovacuum. Client writes on this node will be lost. If a client still uses %s, route it to %s"
               .formatted(node.name(), primary.name(), node.name(), primary.name()));
-    } else if (activity.writers() != null && claimIfDue(reportedNanos, node)) {
-      emit(
+    } else if (activity.writers() != null && claimIfDue(writersReportedNanos, node)) {
+      emitEvent(
           cluster,
           node,
           "node.fenced_writers_ended",
@@ -325,7 +325,7 @@ public final class FenceMonitor {
     if (!permanentFenceResult.closed().isEmpty()) {
       lastTestCommits.remove(node.id());
     }
-    emit(
+    emitEvent(
         cluster,
         node,
         "node.fence_completed",
@@ -335,8 +335,8 @@ public final class FenceMonitor {
   }
 
   private String recentWriters(Node node) {
-    Writers last = writers.get(node.id());
-    return last != null && isRecent(last.seenNanos()) ? last.who() : "";
+    Writers lastWriters = writersByNode.get(node.id());
+    return lastWriters != null && isRecent(lastWriters.seenNanos()) ? lastWriters.who() : "";
   }
 
   private boolean isRecent(long nanos) {
@@ -344,15 +344,15 @@ public final class FenceMonitor {
   }
 
   private boolean claimIfDue(Map<NodeId, Long> last, Node node) {
-    Long before = last.get(node.id());
-    if (before != null && time.nanoTime() - before < RECENT_WINDOW.toNanos()) {
+    Long lastRunNanos = last.get(node.id());
+    if (lastRunNanos != null && time.nanoTime() - lastRunNanos < RECENT_WINDOW.toNanos()) {
       return false;
     }
     last.put(node.id(), time.nanoTime());
     return true;
   }
 
-  private void emit(Cluster cluster, Node node, String type, String reason) {
+  private void emitEvent(Cluster cluster, Node node, String type, String reason) {
     emitter.write(
         cluster.name(),
         type,

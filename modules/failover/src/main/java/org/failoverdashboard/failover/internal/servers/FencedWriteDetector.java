@@ -118,12 +118,12 @@ final class FencedWriteDetector {
    *     that pg_rewind needs
    * @param last the previous baseline, or null
    */
-  WriteActivity check(Node node, boolean runTestCommit, @Nullable CommitBaseline last)
+  WriteActivity checkWriters(Node node, boolean runTestCommit, @Nullable CommitBaseline last)
       throws NodeOperationException {
-    return sql.run(node, connection -> check(connection, runTestCommit, last));
+    return sql.run(node, connection -> checkWriters(connection, runTestCommit, last));
   }
 
-  private static WriteActivity check(
+  private static WriteActivity checkWriters(
       Connection connection, boolean runTestCommit, @Nullable CommitBaseline last)
       throws SQLException {
     try (Statement statement = connection.createStatement();
@@ -132,16 +132,16 @@ final class FencedWriteDetector {
       if (!row.next()) {
         return new WriteActivity(null, false, false, CommitOutcome.UNKNOWN, null);
       }
-      boolean suspected = row.getBoolean(3);
+      boolean writesSuspected = row.getBoolean(3);
       CommitOutcome commitOutcome = runTestCommit ? testCommit(connection) : CommitOutcome.UNKNOWN;
       String snapshot =
           runTestCommit ? text(connection, "select pg_current_snapshot()") : row.getString(5);
       return new WriteActivity(
           row.getString(1),
           row.getBoolean(2),
-          suspected && row.getBoolean(4),
+          writesSuspected && row.getBoolean(4),
           commitOutcome,
-          new CommitBaseline(snapshot, row.getString(7), row.getString(6), suspected));
+          new CommitBaseline(snapshot, row.getString(7), row.getString(6), writesSuspected));
     }
   }
 
@@ -162,12 +162,12 @@ final class FencedWriteDetector {
 
   /** Runs a test commit with the server-wide {@code synchronous_commit}. */
   private static CommitOutcome testCommit(Connection connection) throws SQLException {
-    String level = text(connection, "select " + ServerSettingsSql.SYNCHRONOUS_COMMIT_SQL);
+    String commitLevel = text(connection, "select " + ServerSettingsSql.SYNCHRONOUS_COMMIT_SQL);
     CommitOutcome commitOutcome = CommitOutcome.UNKNOWN;
     Duration timeout = CommitProbe.MIN_TIMEOUT;
     while (commitOutcome == CommitOutcome.UNKNOWN
         && timeout.compareTo(CommitProbe.MAX_TIMEOUT) < 0) {
-      commitOutcome = CommitProbe.tryCommit(connection, level, timeout);
+      commitOutcome = CommitProbe.tryCommit(connection, commitLevel, timeout);
       timeout = timeout.multipliedBy(2);
     }
     return commitOutcome;

@@ -278,9 +278,9 @@ public final class JdbcNodeOperations implements NodeOperations {
           String waitReason =
               ReplayProgress.of(receivedLsn, replayedLsn, row.getString(3), row.getString(4))
                   .heldUpBy();
-          long left = receivedLsn.bytesAheadOf(replayedLsn);
+          long unreplayedBytes = receivedLsn.bytesAheadOf(replayedLsn);
           return waitReason == null
-              ? "it has %d bytes of WAL to replay".formatted(left)
+              ? "it has %d bytes of WAL to replay".formatted(unreplayedBytes)
               : waitReason;
         },
         RECOVERY_STATUS_SQL);
@@ -349,10 +349,10 @@ public final class JdbcNodeOperations implements NodeOperations {
    */
   private boolean isInRecoveryAfterReload(Node standby)
       throws NodeOperationException, InterruptedException {
-    String requestedAt =
+    String reloadRequestedAt =
         sql.run(standby, connection -> text(connection, "select clock_timestamp()"));
     sql.run(standby, connection -> text(connection, AlterSystem.RELOAD_SQL));
-    String reloadedSql = "select pg_conf_load_time() > '" + requestedAt + "'";
+    String reloadedSql = "select pg_conf_load_time() > '" + reloadRequestedAt + "'";
     long deadline = time.nanoTime() + RELOAD_TIMEOUT.toNanos();
     while (time.nanoTime() - deadline < 0) {
       if (sql.run(standby, connection -> text(connection, reloadedSql)).equals("t")) {

@@ -63,7 +63,7 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
           .replace("{invalidated}", INVALIDATED_CONDITION);
 
   /** Reserves WAL at once, not only when its standby comes. */
-  private static final String CREATE_SQL =
+  private static final String CREATE_SLOT_SQL =
       """
       select pg_create_physical_replication_slot(?, true)
       where not exists (select from pg_replication_slots where slot_name = ?)
@@ -73,7 +73,7 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
    * Advances only inactive slots, and only forwards. The replay position limits the target only
    * during recovery (PostgreSQL manual, 9.28.4).
    */
-  private static final String ADVANCE_SQL =
+  private static final String ADVANCE_SLOT_SQL =
       """
       select pg_replication_slot_advance(slot_name, target)
       from pg_replication_slots,
@@ -116,7 +116,7 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
       "not exists (select from pg_replication_slots where slot_name = '{slot}' and active)";
 
   /** Uses one statement, because a standby that finds no slot waits seconds before it retries. */
-  private static final String RECREATE_SQL =
+  private static final String RECREATE_SLOT_SQL =
       """
       with dropped as materialized (
         select slot_name, pg_drop_replication_slot(slot_name)::text as done
@@ -174,9 +174,9 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
   public boolean execute(SlotTask task) throws NodeOperationException {
     return switch (task) {
       case SlotTask.Create create ->
-          returnsRow(create.on(), CREATE_SQL, create.slot(), create.slot());
+          returnsRow(create.on(), CREATE_SLOT_SQL, create.slot(), create.slot());
       case SlotTask.Advance advance ->
-          returnsRow(advance.on(), ADVANCE_SQL, advance.to().toString(), advance.slot());
+          returnsRow(advance.on(), ADVANCE_SLOT_SQL, advance.to().toString(), advance.slot());
       case SlotTask.Renew renew ->
           sql.run(renew.on(), connection -> recreateSlot(connection, renew.slot()));
       case SlotTask.Drop drop -> returnsRow(drop.on(), DROP_SQL, drop.slot());
@@ -190,13 +190,13 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
         row -> row.getRow() > 0,
         List.of(TERMINATE_READER_SQL.replace("{slot}", slot)),
         NodeSql.waitUntil(SLOT_INACTIVE_CONDITION.replace("{slot}", slot)),
-        RECREATE_SQL.replace("{slot}", slot));
+        RECREATE_SLOT_SQL.replace("{slot}", slot));
   }
 
   /** Ensures that the slot exists and is valid. */
   static boolean ensureSlot(Connection connection, String slot) throws SQLException {
     return NodeSql.returnsRow(connection, DROP_INVALIDATED_SQL, slot)
-        | NodeSql.returnsRow(connection, CREATE_SQL, slot, slot);
+        | NodeSql.returnsRow(connection, CREATE_SLOT_SQL, slot, slot);
   }
 
   private boolean returnsRow(Node node, String query, Object... parameters)

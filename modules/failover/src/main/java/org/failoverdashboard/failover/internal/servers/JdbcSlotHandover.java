@@ -54,12 +54,12 @@ final class JdbcSlotHandover implements SlotHandover {
 
   /** Advances the target's copies, so that few changes are delivered twice, and activates them. */
   void prepare() throws NodeOperationException {
-    LogicalSlotRules before = loadRules();
-    rejectLoss(before.losses());
-    if (before.originals().isEmpty()) {
+    LogicalSlotRules initialRules = loadRules();
+    rejectSlotLoss(initialRules.losses());
+    if (initialRules.originals().isEmpty()) {
       return;
     }
-    for (LogicalSlotRules.Task task : before.tasks(0)) {
+    for (LogicalSlotRules.Task task : initialRules.tasks(0)) {
       if (task instanceof LogicalSlotRules.Drop || task instanceof LogicalSlotRules.Advance) {
         try {
           writer.execute(cluster, target, task, TIMEOUT);
@@ -83,7 +83,7 @@ final class JdbcSlotHandover implements SlotHandover {
   public boolean stopConsumers() throws NodeOperationException {
     LogicalSlotRules now = loadRules();
     preservedSlots = now.preserved();
-    rejectLoss(
+    rejectSlotLoss(
         now.originals().stream()
             .filter(slot -> !preservedSlots.contains(slot))
             .map(LogicalSlot::name)
@@ -133,7 +133,7 @@ final class JdbcSlotHandover implements SlotHandover {
             : writer.sql().run(target, LogicalSlotSql::read));
   }
 
-  private void rejectLoss(List<String> slots) throws NodeOperationException {
+  private void rejectSlotLoss(List<String> slots) throws NodeOperationException {
     if (!slots.isEmpty() && !lossAllowed) {
       throw new NodeOperationException(
           false,

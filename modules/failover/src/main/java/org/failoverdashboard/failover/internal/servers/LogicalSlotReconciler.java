@@ -47,14 +47,14 @@ import org.jspecify.annotations.Nullable;
 public final class LogicalSlotReconciler
     implements SlotHandover.Factory, RegionMoveExecutor.SlotCopies {
   private static final Duration RECONCILE_INTERVAL = Duration.ofSeconds(5);
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration TASK_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration SNAPSHOT_INTERVAL = Duration.ofMillis(500);
 
   /** How long an automatic switch back waits for the slots of a rejoined node. */
   private static final Duration REJOIN_GRACE = Duration.ofMinutes(2);
 
   /** A readiness check may have read a node this long before its result is dated. */
-  private static final Duration CHECK_DURATION = Duration.ofSeconds(3);
+  private static final Duration READINESS_CHECK_DURATION = Duration.ofSeconds(3);
 
   /** The background work for one node. */
   private static final class Worker {
@@ -113,7 +113,7 @@ public final class LogicalSlotReconciler
     Set<NodeId> waitingNodes = new HashSet<>();
     for (ClusterObserved observed : monitoring.all()) {
       Cluster cluster = observed.observations().cluster();
-      if (!needsAttention(cluster)) {
+      if (!needsReconciling(cluster)) {
         continue;
       }
       for (NodeObservations nodeObservations : observed.observations().nodes()) {
@@ -129,9 +129,9 @@ public final class LogicalSlotReconciler
         if (nodeObservations.current().isPresent()
             && now - worker.dueNanos >= 0
             && !isAlive(worker.roundThread)
-            && mayChange(observed)) {
+            && mayChangeSlots(observed)) {
           worker.dueNanos = now + RECONCILE_INTERVAL.toNanos();
-          worker.roundThread = startThread(() -> runRound(cluster.id(), node, worker));
+          worker.roundThread = startThread(() -> reconcileNode(cluster.id(), node, worker));
         }
       }
     }
@@ -144,7 +144,7 @@ public final class LogicalSlotReconciler
     return preparingNodes;
   }
 
-  private boolean needsAttention(Cluster cluster) {
+  private boolean needsReconciling(Cluster cluster) {
     boolean preservesSlots = cluster.policy().preserveLogicalSlots() && cluster.nodes().size() > 1;
     return readiness.logicalSlots(cluster.id()).stream()
             .flatMap(server -> server.slots().stream())
@@ -153,30 +153,30 @@ public final class LogicalSlotReconciler
   }
 
   private boolean isPreparing(Cluster cluster, Node node, Worker worker) {
-    Readiness last = readiness.cached(cluster.id());
+    Readiness lastReadiness = readiness.cached(cluster.id());
     return time.nanoTime() - worker.notStandbyNanos < REJOIN_GRACE.toNanos()
-        && (last.askedNanos() - worker.notStandbyNanos < CHECK_DURATION.toNanos()
-            || last.findings().stream()
+        && (lastReadiness.askedNanos() - worker.notStandbyNanos < READINESS_CHECK_DURATION.toNanos()
+            || lastReadiness.findings().stream()
                 .anyMatch(finding ->
                     finding.check().equals(LogicalSlotRules.SLOT_LOSS_RULE)
                         && node.name().equals(finding.node())));
   }
 
-  private boolean mayChange(ClusterObserved observed) {
+  private boolean mayChangeSlots(ClusterObserved observed) {
     return writer.leadership().leading()
         && ReplicationSlotReconciler.acceptsWrites(observed)
         && !observed.observations().cluster().paused()
         && !snapshots.snapshot(observed).circumstances().failoverRunning();
   }
 
-  private void runRound(ClusterId id, Node node, Worker worker) {
+  private void reconcileNode(ClusterId id, Node node, Worker worker) {
     if (node.maintenance() || !worker.lock.tryLock()) {
       return;
     }
     try {
-      ClusterObserved observed = monitoring.cluster(id).filter(this::mayChange).orElse(null);
+      ClusterObserved observed = monitoring.cluster(id).filter(this::mayChangeSlots).orElse(null);
       if (observed != null) {
-        apply(
+        reconcileSlots(
             observed.observations().cluster(),
             observed.observations().primary().orElseThrow().node(),
             node,
@@ -189,48 +189,48 @@ public final class LogicalSlotReconciler
     }
   }
 
-  private void apply(Cluster cluster, Node primary, Node node, Worker worker)
+  private void reconcileSlots(Cluster cluster, Node primary, Node node, Worker worker)
       throws NodeOperationException {
-    LogicalSlotState source = sql.run(primary, LogicalSlotSql::read);
+    LogicalSlotState primaryState = sql.run(primary, LogicalSlotSql::read);
     LogicalSlotState nodeState =
-        node.id().equals(primary.id()) ? source : sql.run(node, LogicalSlotSql::read);
+        node.id().equals(primary.id()) ? primaryState : sql.run(node, LogicalSlotSql::read);
     // A switchover in the meantime may have dropped the slots that were read as the originals.
-    if (source.has(Condition.IN_RECOVERY)
+    if (primaryState.has(Condition.IN_RECOVERY)
         || monitoring
             .cluster(cluster.id())
-            .filter(this::mayChange)
+            .filter(this::mayChangeSlots)
             .filter(it -> it.observations().cluster().equals(cluster))
             .isEmpty()) {
       return;
     }
-    boolean candidate =
+    boolean needsSlotCopies =
         cluster.policy().preserveLogicalSlots()
             && nodeState.has(Condition.IN_RECOVERY)
             && node.promotion() != Promotion.NEVER;
     LogicalSlotRules rules =
-        new LogicalSlotRules(candidate ? source.originals() : List.of(), nodeState);
+        new LogicalSlotRules(needsSlotCopies ? primaryState.originals() : List.of(), nodeState);
     List<LogicalSlotRules.Task> creationTasks = new ArrayList<>();
     for (LogicalSlotRules.Task task : rules.tasks(cluster.policy().slotLimitBytes())) {
       switch (task) {
         case LogicalSlotRules.Create _ -> creationTasks.add(task);
-        case LogicalSlotRules.Drop _ -> writer.execute(cluster, node, task, TIMEOUT);
+        case LogicalSlotRules.Drop _ -> writer.execute(cluster, node, task, TASK_TIMEOUT);
         case LogicalSlotRules.Advance _, LogicalSlotRules.Enable _ ->
-            tryExecute(cluster, node, task);
+            tryExecuteTask(cluster, node, task);
       }
     }
     if (!creationTasks.isEmpty() && !isAlive(worker.creationThread)) {
       // Creation waits for open transactions, so it must not delay other copies or a switchover.
       Thread creationThread =
-          startThread(() -> creationTasks.forEach(task -> tryExecute(cluster, node, task)));
+          startThread(() -> creationTasks.forEach(task -> tryExecuteTask(cluster, node, task)));
       worker.creationThread = creationThread;
       startThread(() -> assistCreation(cluster, primary, node, creationThread));
     }
   }
 
   /** One inaccessible database must not affect the slots of the others. */
-  private void tryExecute(Cluster cluster, Node node, LogicalSlotRules.Task task) {
+  private void tryExecuteTask(Cluster cluster, Node node, LogicalSlotRules.Task task) {
     try {
-      writer.execute(cluster, node, task, TIMEOUT);
+      writer.execute(cluster, node, task, TASK_TIMEOUT);
     } catch (NodeOperationException error) {
       errors.forCluster(cluster.id()).failed("copy a logical slot", error);
     }
@@ -242,7 +242,7 @@ public final class LogicalSlotReconciler
       while (!creationThread.join(SNAPSHOT_INTERVAL)) {
         try {
           sql.run(standby, LogicalSlotSql::cancelCreationOnConflict);
-          if (monitoring.cluster(cluster.id()).filter(this::mayChange).isPresent()) {
+          if (monitoring.cluster(cluster.id()).filter(this::mayChangeSlots).isPresent()) {
             sql.run(primary, LogicalSlotSql::logSnapshot);
           }
         } catch (NodeOperationException error) {

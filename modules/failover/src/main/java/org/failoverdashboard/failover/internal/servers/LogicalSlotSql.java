@@ -24,7 +24,7 @@ public final class LogicalSlotSql {
    * Boolean columns are named after their enum constants. Before 17.10 and 18.4, slot
    * synchronization can block a promotion unless a superuser terminates its worker.
    */
-  private static final String STATE_SQL =
+  private static final String SLOT_STATE_SQL =
       """
       with settable as (
         select name from pg_settings
@@ -58,14 +58,14 @@ public final class LogicalSlotSql {
           .replace("{invalidated}", JdbcReplicationSlots.INVALIDATED_CONDITION)
           .replace("{may}", ConfigurationFence.TERMINABLE_CONDITION);
 
-  private static final String ADVANCE_SQL =
+  private static final String ADVANCE_SLOT_SQL =
       """
       select pg_replication_slot_advance(slot_name, target)
       from pg_replication_slots, least(?::pg_lsn, pg_last_wal_replay_lsn()) target
       where slot_name = ? and pg_is_in_recovery() and confirmed_flush_lsn < target
       """;
 
-  private static final String DROP_SQL =
+  private static final String DROP_SLOT_SQL =
       """
       select pg_drop_replication_slot(slot_name) from pg_replication_slots
       where slot_name = ? and slot_type = 'logical'
@@ -80,7 +80,7 @@ public final class LogicalSlotSql {
             ? "has_parameter_privilege(name, 'alter system')"
             : "false";
     try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(STATE_SQL.replace("{privilege}", privilege))) {
+        ResultSet row = statement.executeQuery(SLOT_STATE_SQL.replace("{privilege}", privilege))) {
       row.next();
       Set<LogicalSlotState.Condition> conditions =
           trueColumns(row, LogicalSlotState.Condition.class);
@@ -115,13 +115,13 @@ public final class LogicalSlotSql {
 
   /** Returns false if the setting was already written but has not taken effect. */
   static boolean enable(Connection connection, String setting) throws SQLException {
-    boolean written =
+    boolean alreadyWritten =
         returnsRow(
             connection,
             "select from pg_file_settings where name = ? and setting = 'on' and sourcefile like '%/postgresql.auto.conf'",
             setting);
     AlterSystem.writeAndReload(connection, setting, "on");
-    return !written;
+    return !alreadyWritten;
   }
 
   /** Blocks until the primary's open transactions have ended and it has logged a snapshot. */
@@ -160,7 +160,7 @@ public final class LogicalSlotSql {
       throws SQLException {
     setTimeout(connection, timeout);
     return returnsRow(
-        connection, ADVANCE_SQL, originalSlot.confirmed().toString(), originalSlot.copyName());
+        connection, ADVANCE_SLOT_SQL, originalSlot.confirmed().toString(), originalSlot.copyName());
   }
 
   static boolean activateCopy(Connection connection, LogicalSlot originalSlot) throws SQLException {
@@ -175,14 +175,14 @@ public final class LogicalSlotSql {
   static boolean drop(Connection connection, String slot) throws SQLException {
     return returnsRow(
         connection,
-        LogicalSlot.isCopy(slot) ? DROP_SQL : DROP_SQL + " and pg_is_in_recovery()",
+        LogicalSlot.isCopy(slot) ? DROP_SLOT_SQL : DROP_SLOT_SQL + " and pg_is_in_recovery()",
         slot);
   }
 
   /** Keeps a consumer from reconnecting to the former primary. */
   static boolean dropOriginal(Connection connection, LogicalSlot slot) throws SQLException {
     return stopConsumers(connection, List.of(slot))
-        && returnsRow(connection, DROP_SQL, slot.name());
+        && returnsRow(connection, DROP_SLOT_SQL, slot.name());
   }
 
   /** Terminates the consumers, and fails unless they exit. */
@@ -193,16 +193,16 @@ public final class LogicalSlotSql {
             .collect(
                 Collectors.joining(
                     "', '", "from pg_replication_slots where active and slot_name in ('", "')"));
-    String remaining =
+    String activeSlotNames =
         NodeSql.roundTripWaiting(
             connection,
             row -> row.getString(1),
             List.of("select pg_terminate_backend(active_pid) " + slotNames),
             NodeSql.waitUntil("not found", "perform pg_terminate_backend(active_pid) " + slotNames),
             "select coalesce(string_agg(slot_name, ', '), '') " + slotNames);
-    if (!remaining.isEmpty()) {
+    if (!activeSlotNames.isEmpty()) {
       throw new SQLException(
-          "the consumers of these logical slots did not disconnect: " + remaining);
+          "the consumers of these logical slots did not disconnect: " + activeSlotNames);
     }
     return true;
   }

@@ -42,9 +42,9 @@ record LogicalSlotWriter(NodeSql sql, Leadership leadership, EventEmitter emitte
       case LogicalSlotRules.Advance(LogicalSlot slot) ->
           sql.runInDatabase(
               slot.database(), node, session -> LogicalSlotSql.advanceCopy(session, slot, timeout));
-      case LogicalSlotRules.Drop(String slot, String reason) -> {
-        if (sql.runOnNewConnection(node, session -> LogicalSlotSql.drop(session, slot))) {
-          emitEvent(cluster, node, "node.slot_dropped", slot, reason);
+      case LogicalSlotRules.Drop(String slotName, String reason) -> {
+        if (sql.runOnNewConnection(node, session -> LogicalSlotSql.drop(session, slotName))) {
+          emitEvent(cluster, node, "node.slot_dropped", slotName, reason);
         }
       }
     }

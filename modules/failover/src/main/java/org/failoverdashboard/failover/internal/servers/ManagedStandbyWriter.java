@@ -24,7 +24,7 @@ final class ManagedStandbyWriter {
    * itself. After an empty list, commits wait only once the checkpointer has reloaded (PostgreSQL's
    * syncrep.c, {@code SyncRepUpdateSyncStandbysDefined}), which it does before it sleeps.
    */
-  private static final String APPLIED_SQL =
+  private static final String SETTING_APPLIED_SQL =
       """
       select not exists (
           select from pg_stat_replication where sync_priority > 0
@@ -68,13 +68,13 @@ final class ManagedStandbyWriter {
     if (!awaitValue(session, ManagedStandbyNames.TERMINATE_WRITERS_SQL, "0")) {
       throw new SQLException("an earlier change of synchronous_standby_names has not ended");
     }
-    requireUnchanged(session, standby, before, names);
+    requireNamesUnchanged(session, standby, before, names);
     try {
       authorization.require();
     } catch (NodeOperationException refusal) {
       throw new SQLException(refusal.reason(), refusal);
     }
-    requireUnchanged(session, standby, before, names);
+    requireNamesUnchanged(session, standby, before, names);
     AlterSystem.writeAndReload(session, "synchronous_standby_names", names);
     if (!awaitValue(session, SHOW_STANDBY_NAMES_SQL, names)) {
       throw new SQLException(
@@ -84,9 +84,9 @@ final class ManagedStandbyWriter {
       return Optional.empty();
     }
     // A process that was just signaled still shows its previous wait event.
-    pause(session);
+    sleepBetweenPolls(session);
     Optional<Lsn> appliedLsn =
-        awaitValue(session, APPLIED_SQL, "t")
+        awaitValue(session, SETTING_APPLIED_SQL, "t")
             ? Optional.of(Lsn.parse(NodeSql.text(session, "select pg_current_wal_flush_lsn()")))
             : Optional.empty();
     releaseWaitingCommits(session);
@@ -106,7 +106,7 @@ final class ManagedStandbyWriter {
   }
 
   /** Also reads the file, which may hold a fence or a user's list that is not loaded yet. */
-  private static void requireUnchanged(
+  private static void requireNamesUnchanged(
       Connection session, boolean standby, String before, String names) throws SQLException {
     if (NodeSql.text(session, "select pg_is_in_recovery()").equals("t") != standby) {
       throw new SQLException("its role has changed in the meantime");
@@ -126,12 +126,12 @@ final class ManagedStandbyWriter {
       if (NodeSql.text(session, query).equals(expected)) {
         return true;
       }
-      pause(session);
+      sleepBetweenPolls(session);
     }
     return false;
   }
 
-  private static void pause(Connection session) throws SQLException {
+  private static void sleepBetweenPolls(Connection session) throws SQLException {
     Sql.execute(session, "select pg_sleep(0.02)");
   }
 }

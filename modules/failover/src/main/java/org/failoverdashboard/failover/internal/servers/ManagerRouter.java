@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 public final class ManagerRouter implements ManagerClient {
   private final PatroniRestClient patroni;
-  private final ManagerClient cloudNativePg;
+  private final ManagerClient cloudNativePgClient;
 
   @Inject
   public ManagerRouter(PatroniRestClient patroni, CloudNativePgClient cloudNativePg) {
     this.patroni = patroni;
-    this.cloudNativePg = cloudNativePg;
+    this.cloudNativePgClient = cloudNativePg;
   }
 
   /**
@@ -50,7 +50,7 @@ public final class ManagerRouter implements ManagerClient {
   }
 
   private ManagerClient clientFor(ClusterId cluster) {
-    return cloudNativePg.manages(cluster) ? cloudNativePg : patroni;
+    return cloudNativePgClient.manages(cluster) ? cloudNativePgClient : patroni;
   }
 
   @Override

@@ -32,14 +32,14 @@ public final class NodeSql {
   private static final Set<String> WAIT_FAILURE_SQLSTATES = Set.of("42704", "40001");
 
   private final NodeConnections connections;
-  private final Predicate<Node> isGone;
+  private final Predicate<Node> isNodeGone;
 
   /**
-   * @param isGone whether a node is proven to be down
+   * @param isNodeGone whether a node is proven to be down
    */
-  public NodeSql(NodeConnections connections, Predicate<Node> isGone) {
+  public NodeSql(NodeConnections connections, Predicate<Node> isNodeGone) {
     this.connections = connections;
-    this.isGone = isGone;
+    this.isNodeGone = isNodeGone;
   }
 
   <T> T run(Node node, NodeConnections.Work<T> work) throws NodeOperationException {
@@ -73,7 +73,7 @@ public final class NodeSql {
           failure.getCause() instanceof SocketTimeoutException
               ? "the server did not respond in time (check its disk, load and network)"
               : failure.getMessage();
-      throw new NodeOperationException(isGone.test(node), node.name() + ": " + cause, failure);
+      throw new NodeOperationException(isNodeGone.test(node), node.name() + ": " + cause, failure);
     }
   }
 
@@ -110,11 +110,11 @@ public final class NodeSql {
   static <T> T roundTrip(Connection connection, Sql.RowMapper<T> reader, String... statements)
       throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      boolean rows = statement.execute(String.join(";\n", statements));
+      boolean hasResultSet = statement.execute(String.join(";\n", statements));
       for (int i = 1; i < statements.length; i++) {
-        rows = statement.getMoreResults();
+        hasResultSet = statement.getMoreResults();
       }
-      if (!rows) {
+      if (!hasResultSet) {
         throw new SQLException("the last statement returned no result set");
       }
       try (ResultSet resultSet = statement.getResultSet()) {

@@ -25,7 +25,7 @@ final class PatroniHttpClients {
   private final Inventory inventory;
   private final PatroniClientCertificate certificate;
   private @Nullable BoundedHttpClient client;
-  private List<Certificate> chain = List.of();
+  private List<Certificate> certificateChain = List.of();
 
   PatroniHttpClients(Inventory inventory, PatroniClientCertificate certificate) {
     this.inventory = inventory;
@@ -36,9 +36,9 @@ final class PatroniHttpClients {
   synchronized BoundedHttpClient client(boolean tls) throws IOException {
     Optional<PrivateKeyEntry> key = tls ? certificate.current() : Optional.empty();
     List<Certificate> current = key.map(it -> List.of(it.getCertificateChain())).orElse(List.of());
-    if (client == null || (tls && !current.equals(chain))) {
+    if (client == null || (tls && !current.equals(certificateChain))) {
       client = BoundedHttpClient.direct(createSslContext(key), CONNECT_TIMEOUT);
-      chain = current;
+      certificateChain = current;
     }
     return client;
   }

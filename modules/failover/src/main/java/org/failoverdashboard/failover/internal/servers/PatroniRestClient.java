@@ -59,17 +59,17 @@ public final class PatroniRestClient implements ManagerClient {
    */
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(90);
 
-  private static final String CLUSTER = "/cluster";
+  private static final String CLUSTER_PATH = "/cluster";
   private static final String CONFIG_PATH = "/config";
 
-  private static final int OK = 200;
-  private static final int UNAUTHORIZED = 401;
-  private static final int FORBIDDEN = 403;
+  private static final int HTTP_OK = 200;
+  private static final int HTTP_UNAUTHORIZED = 401;
+  private static final int HTTP_FORBIDDEN = 403;
   private static final String CERTIFICATE_SETTINGS =
       "FAILOVER_PATRONI_CERTIFICATE_FILE and FAILOVER_PATRONI_KEY_FILE";
 
   /** With this status or higher, the operation may have started. */
-  private static final int SERVER_ERROR = 500;
+  private static final int HTTP_SERVER_ERROR = 500;
 
   /** After these messages, Patroni no longer works on the request. */
   private static final Set<String> FAILURE_MESSAGES =
@@ -79,7 +79,7 @@ public final class PatroniRestClient implements ManagerClient {
   private static final int MAX_MESSAGE_LENGTH = 300;
 
   private final Inventory inventory;
-  private final ObjectMapper json = new ObjectMapper();
+  private final ObjectMapper jsonMapper = new ObjectMapper();
   private final PatroniHttpClients clients;
 
   private sealed interface CallResult {}
@@ -108,11 +108,11 @@ public final class PatroniRestClient implements ManagerClient {
   /** {@code GET /cluster}. */
   @Override
   public ManagerStatus status(Cluster cluster) throws InterruptedException {
-    return switch (send(cluster, primaryFirst(cluster), "GET", CLUSTER, null, READ_TIMEOUT)) {
+    return switch (send(cluster, primaryFirst(cluster), "GET", CLUSTER_PATH, null, READ_TIMEOUT)) {
       case NoResponse(boolean _, String reason) -> ManagerStatus.unresponsive(reason);
-      case Answered(Node node, int status, String body) when status == OK ->
+      case Answered(Node node, int statusCode, String body) when statusCode == HTTP_OK ->
           parseStatus(cluster, node, body);
-      case Answered answered -> ManagerStatus.unresponsive(describe(answered));
+      case Answered answered -> ManagerStatus.unresponsive(describeResponse(answered));
     };
   }
 
@@ -128,22 +128,22 @@ public final class PatroniRestClient implements ManagerClient {
             && api.trusts(node)
             && send(api, node, "PATCH", CONFIG_PATH, Map.of(), READ_TIMEOUT)
                 instanceof Answered answered
-            && (answered.status() == UNAUTHORIZED || answered.status() == FORBIDDEN)
-        ? describe(answered)
+            && (answered.status() == HTTP_UNAUTHORIZED || answered.status() == HTTP_FORBIDDEN)
+        ? describeResponse(answered)
         : null;
   }
 
   private ManagerStatus parseStatus(Cluster cluster, Node node, String body)
       throws InterruptedException {
     try {
-      JsonNode root = json.readTree(body);
+      JsonNode root = jsonMapper.readTree(body);
       List<Member> members = new ArrayList<>();
       root.path("members").forEach(member -> members.add(parseMember(member)));
       return members.isEmpty()
           ? ManagerStatus.unresponsive("the response lists no members: " + truncate(body))
           : new ManagerStatus(
               root.path("pause").asBoolean(), members, null, denialReason(cluster, node));
-    } catch (JsonProcessingException other) {
+    } catch (JsonProcessingException parseError) {
       return ManagerStatus.unresponsive("the response is not from Patroni: " + truncate(body));
     }
   }
@@ -179,15 +179,15 @@ public final class PatroniRestClient implements ManagerClient {
       @Nullable Node target)
       throws InterruptedException {
     Map<String, @Nullable Object> body = new LinkedHashMap<>();
-    boolean switchover = requestedOutcome == DecisionOutcome.SWITCH_OVER;
-    if (switchover) {
+    boolean isSwitchover = requestedOutcome == DecisionOutcome.SWITCH_OVER;
+    if (isSwitchover) {
       knownStatus.leader().ifPresent(leader -> body.put("leader", leader.name()));
     }
     Optional.ofNullable(target)
         .flatMap(knownStatus::member)
         .ifPresent(candidate -> body.put("candidate", candidate.name()));
     return toResponse(
-        switchover
+        isSwitchover
             ? send(cluster, primaryFirst(cluster), "POST", "/switchover", body, CHANGE_TIMEOUT)
             : send(cluster, standbys(cluster, target), "POST", "/failover", body, CHANGE_TIMEOUT));
   }
@@ -203,11 +203,11 @@ public final class PatroniRestClient implements ManagerClient {
   @Override
   public Map<String, Object> config(Cluster cluster) throws InterruptedException {
     if (send(cluster, primaryFirst(cluster), "GET", CONFIG_PATH, null, READ_TIMEOUT)
-            instanceof Answered(Node _, int status, String body)
-        && status == OK) {
+            instanceof Answered(Node _, int statusCode, String body)
+        && statusCode == HTTP_OK) {
       try {
-        return json.readValue(body, new TypeReference<Map<String, Object>>() {});
-      } catch (JsonProcessingException other) {
+        return jsonMapper.readValue(body, new TypeReference<Map<String, Object>>() {});
+      } catch (JsonProcessingException parseError) {
         return Map.of();
       }
     }
@@ -234,16 +234,16 @@ public final class PatroniRestClient implements ManagerClient {
   private static ManagerResponse toResponse(CallResult callResult) {
     return switch (callResult) {
       case Answered answered -> {
-        boolean succeeded = answered.status() == OK;
-        boolean serverError = answered.status() >= SERVER_ERROR;
-        String message = describe(answered);
+        boolean succeeded = answered.status() == HTTP_OK;
+        boolean serverError = answered.status() >= HTTP_SERVER_ERROR;
+        String message = describeResponse(answered);
         yield (succeeded && message.contains("\" instead of \""))
                 || (serverError && !FAILURE_MESSAGES.contains(message))
             ? ManagerResponse.inProgress(message)
             : new ManagerResponse(succeeded, succeeded || serverError, message);
       }
-      case NoResponse(boolean sent, String reason) ->
-          new ManagerResponse(false, sent, reason, sent);
+      case NoResponse(boolean requestSent, String reason) ->
+          new ManagerResponse(false, requestSent, reason, requestSent);
     };
   }
 
@@ -279,17 +279,17 @@ public final class PatroniRestClient implements ManagerClient {
         continue;
       }
       if (body != null
-          && send(api.get(), node, "GET", CLUSTER, null, READ_TIMEOUT)
+          && send(api.get(), node, "GET", CLUSTER_PATH, null, READ_TIMEOUT)
               instanceof NoResponse(boolean _, String failureReason)) {
         failures.add(node.name() + ": " + failureReason);
         continue;
       }
       CallResult callResult = send(api.get(), node, method, path, body, timeout);
-      if (!(callResult instanceof NoResponse(boolean sent, String reason))) {
+      if (!(callResult instanceof NoResponse(boolean requestSent, String reason))) {
         return callResult;
       }
       failures.add(node.name() + ": " + reason);
-      if (sent && body != null) {
+      if (requestSent && body != null) {
         return new NoResponse(true, String.join("; ", failures));
       }
     }
@@ -338,10 +338,10 @@ public final class PatroniRestClient implements ManagerClient {
                   method,
                   body == null
                       ? BodyPublishers.noBody()
-                      : BodyPublishers.ofString(json.writeValueAsString(body)));
+                      : BodyPublishers.ofString(jsonMapper.writeValueAsString(body)));
       if (body != null) {
         request.header("Content-Type", "application/json");
-        authorization(api).ifPresent(it -> request.header("Authorization", it));
+        authorizationHeader(api).ifPresent(it -> request.header("Authorization", it));
       }
       HttpResponse<String> response = client.send(request.build(), MAX_RESPONSE_BYTES);
       return new Answered(node, response.statusCode(), response.body());
@@ -369,7 +369,7 @@ public final class PatroniRestClient implements ManagerClient {
   }
 
   /** Patroni requires authentication only for changes. */
-  private static Optional<String> authorization(PatroniApi api) {
+  private static Optional<String> authorizationHeader(PatroniApi api) {
     if (api.user() == null) {
       return Optional.empty();
     }
@@ -380,16 +380,16 @@ public final class PatroniRestClient implements ManagerClient {
   }
 
   /** Patroni's own messages are plain text. Other responses are reduced to their status. */
-  private static String describe(Answered answered) {
+  private static String describeResponse(Answered answered) {
     String body = answered.body().strip();
     String message =
         body.isEmpty() || body.startsWith("<") || body.startsWith("{")
             ? "HTTP status " + answered.status()
             : truncate(body);
     return switch (answered.status()) {
-      case UNAUTHORIZED ->
+      case HTTP_UNAUTHORIZED ->
           message + "; a user name and password are required: https://user:password@{host}:8008";
-      case FORBIDDEN ->
+      case HTTP_FORBIDDEN ->
           message
               + (message.contains("certificate")
                   ? "; set " + CERTIFICATE_SETTINGS

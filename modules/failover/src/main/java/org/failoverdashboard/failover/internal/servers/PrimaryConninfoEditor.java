@@ -46,7 +46,7 @@ final class PrimaryConninfoEditor {
       """;
 
   /** Detects Patroni by its sessions, which appear within seconds and are cheap to query. */
-  private static final String MANAGER_SQL =
+  private static final String DETECT_MANAGER_SQL =
       """
       coalesce((select 'Patroni' from pg_stat_get_activity(null)
                 where application_name in ('Patroni', 'Patroni heartbeat', 'Patroni restapi')
@@ -64,7 +64,7 @@ final class PrimaryConninfoEditor {
              exists (select from pg_settings
                      where name = 'primary_conninfo' and source = 'command line'), ({unread})
       """
-          .replace("{manager}", MANAGER_SQL);
+          .replace("{manager}", DETECT_MANAGER_SQL);
 
   /** Occasionally reloads within {@link NodeSql#waitUntil}, to end the standby's retry wait. */
   private static final String END_RETRY_WAIT_SQL =
@@ -95,7 +95,7 @@ final class PrimaryConninfoEditor {
       """;
 
   /** The default application name of a WAL receiver (walreceiver.c). */
-  private static final String DEFAULT_NAME_SQL =
+  private static final String DEFAULT_STANDBY_NAME_SQL =
       "select coalesce(nullif(current_setting('cluster_name'), ''), 'walreceiver')";
 
   /** insufficient_privilege. */
@@ -180,29 +180,29 @@ final class PrimaryConninfoEditor {
   void repoint(Node standby, String upstream, Node primary, int after, Duration timeout)
       throws NodeOperationException, InterruptedException {
     String newConninfo = conninfoFor(upstream, standby, primary);
-    String slot = sql.run(standby, connection -> setUpstream(connection, newConninfo));
+    String slotName = sql.run(standby, connection -> setUpstream(connection, newConninfo));
     walReceiverControl.resume(standby);
-    if (!slot.isEmpty()) {
-      ensureSlot(standby, slot, primary);
+    if (!slotName.isEmpty()) {
+      ensureSlot(standby, slotName, primary);
     }
     long deadline = time.nanoTime() + timeout.toNanos();
     String assistSql = END_RETRY_WAIT_SQL;
     while (time.nanoTime() - deadline < 0) {
       String currentAssistSql = assistSql;
-      String state =
+      String streamingStatus =
           sql.run(standby, connection -> awaitStreaming(connection, after, currentAssistSql));
-      if (state.equals(STATUS_STREAMING)) {
+      if (streamingStatus.equals(STATUS_STREAMING)) {
         return;
       }
-      if (state.equals(STATUS_PRIMARY)) {
+      if (streamingStatus.equals(STATUS_PRIMARY)) {
         throw new NodeOperationException(false, standby.name() + " is not a standby any more");
       }
       assistSql =
-          state.equals(STATUS_BLOCKED) && isAwaitedByCommit(standby, upstream, primary)
+          streamingStatus.equals(STATUS_BLOCKED) && isAwaitedByCommit(standby, upstream, primary)
               ? END_RETRY_WAIT_SQL + ";\n" + JdbcNodeOperations.TERMINATE_CONFLICTS_SQL
               : END_RETRY_WAIT_SQL;
-      if (!slot.isEmpty() && yieldSlotIfInUse(slot, standby, primary)) {
-        slot = "";
+      if (!slotName.isEmpty() && yieldSlotIfInUse(slotName, standby, primary)) {
+        slotName = "";
       }
       time.sleep(RETRY_INTERVAL);
     }
@@ -220,11 +220,11 @@ final class PrimaryConninfoEditor {
       if (synchronousSetting.needed() == 0) {
         return false;
       }
-      Optional<String> name = parseConninfo(standby, upstream).value("application_name");
+      Optional<String> applicationName = parseConninfo(standby, upstream).value("application_name");
       return synchronousSetting.counts(
-          name.isPresent()
-              ? name.get()
-              : sql.run(standby, connection -> text(connection, DEFAULT_NAME_SQL)));
+          applicationName.isPresent()
+              ? applicationName.get()
+              : sql.run(standby, connection -> text(connection, DEFAULT_STANDBY_NAME_SQL)));
     } catch (NodeOperationException failure) {
       return false;
     }
@@ -412,10 +412,10 @@ final class PrimaryConninfoEditor {
       restoreConninfo(standby, upstream);
     } catch (NodeOperationException failure) {
       // After a timeout, a blocked ALTER SYSTEM of the detach may still complete.
-      boolean rejected =
+      boolean rejectedByServer =
           failure.getCause() instanceof PSQLException error
               && error.getServerErrorMessage() != null;
-      if (!rejected
+      if (!rejectedByServer
           || !upstream.equals(
               sql.run(
                   standby,

@@ -208,7 +208,7 @@ final class PrimaryQuiescer {
           connection -> ConfigurationFence.writeSyncSettings(connection, OptionalLong.of(term)));
     }
     // ALTER SYSTEM waits for the disk several times, and a reload has every process read all files.
-    List<String> first =
+    List<String> initialStatements =
         needsFence
             ? List.of(
                 ConfigurationFence.SET_READ_ONLY_SQL,
@@ -221,10 +221,10 @@ final class PrimaryQuiescer {
     Duration probeTimeout = CommitProbe.MIN_TIMEOUT;
     long deadline = time.nanoTime() + timeout.toNanos();
     while (time.nanoTime() - deadline < 0) {
-      List<String> next = first;
+      List<String> next = initialStatements;
       // Sessions that start after the reload have the new settings.
       quiesced = quiesced || sql.run(primary, connection -> isQuiesced(connection, term, next));
-      first = List.of(TERMINATE_SESSIONS_SQL);
+      initialStatements = List.of(TERMINATE_SESSIONS_SQL);
       if (quiesced) {
         Duration currentTimeout = probeTimeout;
         CommitProbe.CommitOutcome commitOutcome =
@@ -268,7 +268,7 @@ final class PrimaryQuiescer {
    */
   private void rejectActiveWriters(Node primary, String remedy)
       throws NodeOperationException, InterruptedException {
-    String before =
+    String startXid =
         sql.run(primary, connection -> text(connection, "select " + CommitProbe.NEXT_XID_SQL));
     long deadline = time.nanoTime() + WRITER_CHECK_DURATION.toNanos();
     String activeWriters = "";
@@ -277,7 +277,7 @@ final class PrimaryQuiescer {
       activeWriters =
           sql.run(
               primary,
-              connection -> text(connection, RETURNING_WRITERS_SQL.replace("{before}", before)));
+              connection -> text(connection, RETURNING_WRITERS_SQL.replace("{before}", startXid)));
     }
     if (activeWriters.equals("writes")) {
       throw new NodeOperationException(
@@ -289,10 +289,10 @@ final class PrimaryQuiescer {
 
   /** Rechecks a quiesced primary, because sessions may have reconnected. */
   private boolean isStillQuiesced(Node primary, long term) throws NodeOperationException {
-    Quiet before = quiet;
-    return before != null
-        && before.term() == term
-        && before.primary().equals(primary)
+    Quiet lastQuiesce = quiet;
+    return lastQuiesce != null
+        && lastQuiesce.term() == term
+        && lastQuiesce.primary().equals(primary)
         && sql.run(
             primary, connection -> isQuiesced(connection, term, List.of(TERMINATE_SESSIONS_SQL)));
   }
@@ -327,9 +327,9 @@ final class PrimaryQuiescer {
             NodeSql.roundTrip(
                 connection,
                 row -> {
-                  Lsn end = parseLsn(row.getString(1));
-                  quiet = new Quiet(primary, term, end, row.getLong(2), time.nanoTime(), null);
-                  return end;
+                  Lsn endLsn = parseLsn(row.getString(1));
+                  quiet = new Quiet(primary, term, endLsn, row.getLong(2), time.nanoTime(), null);
+                  return endLsn;
                 },
                 statements));
   }
@@ -345,8 +345,8 @@ final class PrimaryQuiescer {
       flushedLsn = sql.run(standby, connection -> awaitReceivedLsn(connection, waitSql));
     }
     if (flushedLsn.compareTo(position) >= 0) {
-      Quiet left = quiet;
-      quiet = left == null ? null : left.withSuccessor(standby);
+      Quiet lastQuiesce = quiet;
+      quiet = lastQuiesce == null ? null : lastQuiesce.withSuccessor(standby);
     }
     return flushedLsn;
   }
@@ -356,21 +356,21 @@ final class PrimaryQuiescer {
    * target.
    */
   ParallelExecutor.Pending<String> startWriterCheck(Node standby) {
-    Quiet left = quiet;
-    if (left == null
-        || !standby.id().equals(left.successor())
-        || time.nanoTime() - left.sinceNanos() > MAX_QUIESCE_AGE.toNanos()) {
+    Quiet lastQuiesce = quiet;
+    if (lastQuiesce == null
+        || !standby.id().equals(lastQuiesce.successor())
+        || time.nanoTime() - lastQuiesce.sinceNanos() > MAX_QUIESCE_AGE.toNanos()) {
       return parallelExecutor.begin(List.of(), primary -> "");
     }
-    String query =
+    String writerCheckSql =
         WRITER_CHECK_SQL
-            .replace("{term}", Long.toString(left.term()))
+            .replace("{term}", Long.toString(lastQuiesce.term()))
             .replace("{released}", RELEASED_MESSAGE)
-            .replace("{next}", Long.toString(left.next()))
-            .replace("{end}", left.end().toString());
+            .replace("{next}", Long.toString(lastQuiesce.next()))
+            .replace("{end}", lastQuiesce.end().toString());
     return parallelExecutor.begin(
-        List.of(left.primary()),
-        primary -> sql.run(primary, connection -> text(connection, query)));
+        List.of(lastQuiesce.primary()),
+        primary -> sql.run(primary, connection -> text(connection, writerCheckSql)));
   }
 
   /** An unresponsive primary does not cause a refusal. */

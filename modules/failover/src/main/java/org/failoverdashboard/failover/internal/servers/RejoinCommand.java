@@ -61,7 +61,7 @@ public final class RejoinCommand {
   private static final List<String> HOST_SCRIPT_ARGUMENTS =
       List.of("rejoin", "{node}", "{primary_host}", "{primary_port}", STANDBY_NAME_PLACEHOLDER);
 
-  private final List<String> template;
+  private final List<String> commandTemplate;
   private final HostScript hostScript;
   private final ReportStore reports;
   private final Duration limit;
@@ -76,7 +76,7 @@ public final class RejoinCommand {
       String template, HostScript hostScript, Duration limit, ReportStore reports, Time time) {
     this.hostScript = hostScript;
     this.reports = reports;
-    this.template =
+    this.commandTemplate =
         template.isBlank() ? List.of() : Arrays.stream(template.strip().split("\\s+")).toList();
     this.limit = limit;
     this.time = time;
@@ -152,11 +152,11 @@ public final class RejoinCommand {
     Node node = request.node();
     Node primary = request.primary();
     String applicationName = request.applicationName();
-    boolean safeName = SAFE_NAME_PATTERN.matcher(applicationName).matches();
-    Map<String, String> values =
+    boolean nameIsSafe = SAFE_NAME_PATTERN.matcher(applicationName).matches();
+    Map<String, String> placeholderValues =
         Map.of(
             STANDBY_NAME_PLACEHOLDER,
-            safeName ? applicationName : node.name(),
+            nameIsSafe ? applicationName : node.name(),
             "{mode}",
             requirement == Requirement.BASE_BACKUP ? "rebuild" : "rejoin",
             "{cluster}",
@@ -174,21 +174,21 @@ public final class RejoinCommand {
             "{primary_port}",
             Integer.toString(primary.replicationAddress().port()));
     return Stream.concat(
-            (hasHostAccess(node) ? HOST_SCRIPT_ARGUMENTS : template)
-                .stream().map(argument -> fillPlaceholders(argument, values)),
-            options(request.node(), requirement).stream())
+            (hasHostAccess(node) ? HOST_SCRIPT_ARGUMENTS : commandTemplate)
+                .stream().map(argument -> fillPlaceholders(argument, placeholderValues)),
+            requirementOptions(request.node(), requirement).stream())
         .toList();
   }
 
   /** Other commands keep their arguments, because additional ones could break them. */
-  private List<String> options(Node node, Requirement requirement) {
+  private List<String> requirementOptions(Node node, Requirement requirement) {
     return (hasHostAccess(node) || callsScript()) && requirement != Requirement.NONE
         ? List.of("--require", requirement.name().toLowerCase(Locale.ROOT).replace('_', '-'))
         : List.of();
   }
 
   public boolean isAvailable(Node node) {
-    return !template.isEmpty() || hasHostAccess(node);
+    return !commandTemplate.isEmpty() || hasHostAccess(node);
   }
 
   private boolean hasHostAccess(Node node) {
@@ -197,15 +197,15 @@ public final class RejoinCommand {
 
   /** Whether the configured command takes the arguments of rejoin.sh. */
   public boolean callsScript() {
-    return SCRIPT_CALL_PATTERN.matcher(String.join(" ", template)).find();
+    return SCRIPT_CALL_PATTERN.matcher(String.join(" ", commandTemplate)).find();
   }
 
-  private static String fillPlaceholders(String argument, Map<String, String> values) {
-    String result = argument;
-    for (Map.Entry<String, String> value : values.entrySet()) {
-      result = result.replace(value.getKey(), value.getValue());
+  private static String fillPlaceholders(String argument, Map<String, String> placeholderValues) {
+    String filledArgument = argument;
+    for (Map.Entry<String, String> placeholder : placeholderValues.entrySet()) {
+      filledArgument = filledArgument.replace(placeholder.getKey(), placeholder.getValue());
     }
-    return result;
+    return filledArgument;
   }
 
   public Duration limit() {
@@ -238,7 +238,7 @@ public final class RejoinCommand {
     RejoinOutput rejoinOutput = new RejoinOutput(lines -> reports.save(request, lines));
     List<String> arguments = arguments(request, requirement);
     CommandRunner.Result result =
-        template.isEmpty() || hasHostAccess(request.node())
+        commandTemplate.isEmpty() || hasHostAccess(request.node())
             ? hostScript.run(request.node(), arguments, limit, shouldContinue, rejoinOutput::append)
             : CommandRunner.stream(arguments, limit, shouldContinue, rejoinOutput::append, time);
     String output = rejoinOutput.finish();
@@ -250,7 +250,7 @@ public final class RejoinCommand {
         result.succeeded(),
         output,
         !result.succeeded()
-            && !options(request.node(), requirement).isEmpty()
+            && !requirementOptions(request.node(), requirement).isEmpty()
             && output.contains(USAGE));
   }
 }

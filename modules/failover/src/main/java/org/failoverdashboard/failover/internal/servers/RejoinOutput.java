@@ -23,11 +23,11 @@ final class RejoinOutput {
   }
 
   private final ReportHandler handler;
-  private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream lineBuffer = new ByteArrayOutputStream();
   private final StringBuilder messages = new StringBuilder();
   private StringBuilder report = new StringBuilder();
-  private boolean complete;
-  private String problem = "the output ended early";
+  private boolean reportComplete;
+  private String reportProblem = "the output ended early";
 
   RejoinOutput(ReportHandler handler) {
     this.handler = handler;
@@ -37,8 +37,8 @@ final class RejoinOutput {
     for (byte nextByte : bytes) {
       if (nextByte == '\n') {
         endLine();
-      } else if (line.size() < MAX_REPORT_LENGTH) {
-        line.write(nextByte);
+      } else if (lineBuffer.size() < MAX_REPORT_LENGTH) {
+        lineBuffer.write(nextByte);
       }
     }
   }
@@ -49,36 +49,36 @@ final class RejoinOutput {
    */
   String finish() {
     endLine();
-    if (complete && !report.isEmpty()) {
+    if (reportComplete && !report.isEmpty()) {
       deliverReport();
     }
-    String text = messages.toString().strip();
+    String messageText = messages.toString().strip();
     return report.isEmpty()
-        ? text
+        ? messageText
         : "The lost-transactions report was not stored: "
-            + problem
+            + reportProblem
             + ". Read report.jsonl in the saved directory.\n"
-            + text;
+            + messageText;
   }
 
   private void endLine() {
-    String text = line.toString(UTF_8);
-    line.reset();
+    String lineText = lineBuffer.toString(UTF_8);
+    lineBuffer.reset();
     // A wrapper may put a timestamp or a host name before each line.
-    int start = text.indexOf(REPORT_PREFIX);
-    if (start < 0) {
-      messages.append(text).append('\n');
+    int prefixIndex = lineText.indexOf(REPORT_PREFIX);
+    if (prefixIndex < 0) {
+      messages.append(lineText).append('\n');
       messages.delete(0, Math.max(0, messages.length() - MAX_MESSAGE_LENGTH));
       return;
     }
-    String json = text.substring(start + REPORT_PREFIX.length()).strip();
+    String reportJson = lineText.substring(prefixIndex + REPORT_PREFIX.length()).strip();
     if (report.length() > MAX_REPORT_LENGTH) {
-      problem = "it exceeds 16 MB";
-    } else if (json.equals(END_MARKER)) {
-      complete = true;
+      reportProblem = "it exceeds 16 MB";
+    } else if (reportJson.equals(END_MARKER)) {
+      reportComplete = true;
       deliverReport(); // A base backup may follow and take hours.
-    } else if (!json.isEmpty()) {
-      report.append(json).append('\n');
+    } else if (!reportJson.isEmpty()) {
+      report.append(reportJson).append('\n');
     }
   }
 
@@ -87,9 +87,9 @@ final class RejoinOutput {
       handler.accept(report.toString());
       report = new StringBuilder();
     } catch (SQLException failure) {
-      problem = Sql.errorSummary(failure);
+      reportProblem = Sql.errorSummary(failure);
     } catch (IllegalArgumentException parseError) {
-      problem = String.valueOf(parseError.getMessage());
+      reportProblem = String.valueOf(parseError.getMessage());
     }
   }
 }

@@ -50,7 +50,7 @@ public final class ReplicationSlotReconciler {
   private record Warned(NodeId on, String slot) {}
 
   private final SlotAccess slots;
-  private final NodeSettingStore names;
+  private final NodeSettingStore slotNameStore;
   private final NodeSettingStore upstreamStore;
   private final MonitoringService monitoring;
   private final Leadership leadership;
@@ -61,17 +61,17 @@ public final class ReplicationSlotReconciler {
   private final Set<Warned> warned = ConcurrentHashMap.newKeySet();
 
   /** The slots that exceeded the policy's limit in each cluster's previous round. */
-  private final Map<ClusterId, Set<Warned>> overLimit = new HashMap<>();
+  private final Map<ClusterId, Set<Warned>> overLimitSlots = new HashMap<>();
 
   private volatile Map<NodeId, String> slotNames = Map.of();
 
   /**
-   * @param names each node's slot name
+   * @param slotNameStore each node's slot name
    * @param upstreamStore each node's {@code primary_conninfo}
    */
   public ReplicationSlotReconciler(
       SlotAccess slots,
-      NodeSettingStore names,
+      NodeSettingStore slotNameStore,
       NodeSettingStore upstreamStore,
       MonitoringService monitoring,
       Leadership leadership,
@@ -79,7 +79,7 @@ public final class ReplicationSlotReconciler {
       PreflightChecks preflightChecks,
       EventEmitter emitter) {
     this.slots = slots;
-    this.names = names;
+    this.slotNameStore = slotNameStore;
     this.upstreamStore = upstreamStore;
     this.monitoring = monitoring;
     this.leadership = leadership;
@@ -103,32 +103,32 @@ public final class ReplicationSlotReconciler {
     }
     List<ClusterObserved> newClusters =
         monitoring.all().stream()
-            .filter(it -> isNew(it.observations().cluster()) && acceptsWrites(it))
+            .filter(it -> isNewCluster(it.observations().cluster()) && acceptsWrites(it))
             .toList();
     if (!newClusters.isEmpty()) {
       reconcile(newClusters);
     }
   }
 
-  private boolean isNew(Cluster cluster) {
+  private boolean isNewCluster(Cluster cluster) {
     return cluster.nodes().size() > 1
         && !reconciledClusters.contains(cluster.id())
         && preflightChecks.isOwnedHere(cluster.id())
-        && mayModify(cluster);
+        && mayModifySlots(cluster);
   }
 
   private synchronized void reconcile(List<ClusterObserved> clusters) throws SQLException {
     // Every instance caches these, in case the control database fails together with the
     // leader.
     Map<NodeId, String> storedUpstreams = upstreamStore.read();
-    Map<NodeId, String> storedValues = names.read();
+    Map<NodeId, String> storedValues = slotNameStore.read();
     slotNames = storedValues;
     if (!leadership.leading()) {
       return;
     }
     try {
       for (ClusterObserved observed : clusters) {
-        if (acceptsWrites(observed) && mayModify(observed.observations().cluster())) {
+        if (acceptsWrites(observed) && mayModifySlots(observed.observations().cluster())) {
           reconcile(observed, storedValues, storedUpstreams);
           reconciledClusters.add(observed.observations().cluster().id());
         }
@@ -138,7 +138,7 @@ public final class ReplicationSlotReconciler {
     }
   }
 
-  private boolean mayModify(Cluster cluster) {
+  private boolean mayModifySlots(Cluster cluster) {
     return !cluster.paused() && !preflightChecks.cached(cluster.id()).watchedOnly();
   }
 
@@ -175,33 +175,33 @@ public final class ReplicationSlotReconciler {
         parallelExecutor.begin(respondingNodes, slots::read).await().values();
     saveChangedValues(servers, ServerSlotState::upstream, storedUpstreams, upstreamStore);
     Map<NodeId, String> allSlotNames =
-        saveChangedValues(servers, ServerSlotState::ownSlot, storedValues, names);
+        saveChangedValues(servers, ServerSlotState::ownSlot, storedValues, slotNameStore);
     List<SlotTask> tasks = SlotRules.tasks(cluster, List.copyOf(servers), allSlotNames);
     forgetResolvedWarnings(servers, tasks);
-    executeAll(observed, tasks);
+    executeTasks(observed, tasks);
   }
 
   /**
    * Postpones the drop of a needed slot by one round and refreshes the forecast, so that the alert
    * comes first even after a WAL burst. A full disk cannot wait.
    */
-  private void executeAll(ClusterObserved observed, List<SlotTask> tasks)
+  private void executeTasks(ClusterObserved observed, List<SlotTask> tasks)
       throws InterruptedException {
     Cluster cluster = observed.observations().cluster();
-    Set<Warned> before = Objects.requireNonNullElse(overLimit.remove(cluster.id()), Set.of());
-    boolean postponed = false;
+    Set<Warned> before = Objects.requireNonNullElse(overLimitSlots.remove(cluster.id()), Set.of());
+    boolean dropPostponed = false;
     for (SlotTask task : tasks) {
       if (task instanceof SlotTask.Drop drop && drop.overLimit()) {
         Warned slot = new Warned(drop.on().id(), drop.slot());
-        overLimit.computeIfAbsent(cluster.id(), _ -> new HashSet<>()).add(slot);
+        overLimitSlots.computeIfAbsent(cluster.id(), _ -> new HashSet<>()).add(slot);
         if (!before.contains(slot) && !observed.observations().primaryOutOfSpace()) {
-          postponed = true;
+          dropPostponed = true;
           continue;
         }
       }
-      execute(cluster, task);
+      executeTask(cluster, task);
     }
-    if (postponed) {
+    if (dropPostponed) {
       preflightChecks.checkNow(observed);
     }
   }
@@ -244,13 +244,13 @@ public final class ReplicationSlotReconciler {
   }
 
   /** Skips the task if this instance has lost leadership. */
-  private void execute(Cluster cluster, SlotTask task) {
+  private void executeTask(Cluster cluster, SlotTask task) {
     if (!leadership.leading()) {
       return;
     }
     try {
       if (slots.execute(task)) {
-        emit(cluster, task);
+        emitTaskEvent(cluster, task);
       }
     } catch (NodeOperationException failure) {
       LOG.log(
@@ -258,7 +258,7 @@ public final class ReplicationSlotReconciler {
     }
   }
 
-  private void emit(Cluster cluster, SlotTask task) {
+  private void emitTaskEvent(Cluster cluster, SlotTask task) {
     switch (task) {
       case SlotTask.Create create -> {
         String reason =

@@ -13,7 +13,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 /** Stores each node's last known replication slot name in the control database. */
 @SingletonBean
 public final class SlotNameStore implements ReplicationSlotReconciler.NodeSettingStore {
-  private static final String UPSERT_SQL =
+  private static final String UPSERT_SLOT_NAME_SQL =
       """
       insert into node_slot (node_id, slot_name)
       select id, ? from node where id = ?
@@ -39,6 +39,6 @@ public final class SlotNameStore implements ReplicationSlotReconciler.NodeSettin
 
   @Override
   public void save(NodeId node, String slot) throws SQLException {
-    Sql.update(database, UPSERT_SQL, slot, node.value());
+    Sql.update(database, UPSERT_SLOT_NAME_SQL, slot, node.value());
   }
 }

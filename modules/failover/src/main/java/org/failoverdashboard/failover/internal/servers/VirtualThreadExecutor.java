@@ -27,7 +27,7 @@ public final class VirtualThreadExecutor implements ParallelExecutor {
     Map<Node, T> results = new ConcurrentHashMap<>();
     List<Thread> runningThreads = new ArrayList<>();
     for (Node node : nodes) {
-      Thread thread = threads.newThread(() -> run(node, task, results));
+      Thread thread = threads.newThread(() -> runTask(node, task, results));
       thread.setName("act-" + node.name());
       thread.start();
       runningThreads.add(thread);
@@ -35,7 +35,7 @@ public final class VirtualThreadExecutor implements ParallelExecutor {
     return new Running<>(runningThreads, results);
   }
 
-  private static <T> void run(Node node, Task<T> task, Map<Node, T> results) {
+  private static <T> void runTask(Node node, Task<T> task, Map<Node, T> results) {
     try {
       results.put(node, task.with(node));
     } catch (NodeOperationException failure) {

@@ -101,8 +101,8 @@ final class WalReceiverControl {
   /** Time for a WAL receiver that was requested just before a pause to become visible. */
   private static final Duration RECEIVER_START_DELAY = Duration.ofMillis(100);
 
-  private static final String STATUS_SQL = reading(StandbyTimelineSql.WAL_FILE_TIMELINE_SQL);
-  private static final String STATUS_WITHOUT_FILES_SQL = reading("null");
+  private static final String STATUS_SQL = buildStatusSql(StandbyTimelineSql.WAL_FILE_TIMELINE_SQL);
+  private static final String STATUS_WITHOUT_FILES_SQL = buildStatusSql("null");
 
   private final NodeSql sql;
   private final ToIntFunction<Node> observedTimeline;
@@ -120,7 +120,7 @@ final class WalReceiverControl {
   }
 
   /** Uses no aggregate: its first use reads {@code pg_authid}, which may have been left locked. */
-  private static String reading(String receivedTimelineSql) {
+  private static String buildStatusSql(String receivedTimelineSql) {
     return """
     select pg_is_in_recovery(),
            activity.receives or receiver.pid is not null,
@@ -181,7 +181,7 @@ final class WalReceiverControl {
     if (detachStatus.writable()) {
       writableAtDetach.add(standby.id());
     }
-    return reading(standby, detachStatus);
+    return buildStatusSql(standby, detachStatus);
   }
 
   /**
@@ -207,7 +207,7 @@ final class WalReceiverControl {
       time.sleep(RECEIVER_START_DELAY);
       DetachStatus status = sql.run(standby, WalReceiverControl::readStatus);
       if (paused && status.paused() && !status.receiving()) {
-        return reading(standby, status);
+        return buildStatusSql(standby, status);
       }
     }
     throw new NodeOperationException(
@@ -223,7 +223,7 @@ final class WalReceiverControl {
     }
   }
 
-  private StandbyPosition reading(Node standby, DetachStatus detachStatus) {
+  private StandbyPosition buildStatusSql(Node standby, DetachStatus detachStatus) {
     int timeline = Math.max(detachStatus.timeline(), observedTimeline.applyAsInt(standby));
     return new StandbyPosition(
         standby,
@@ -267,8 +267,8 @@ final class WalReceiverControl {
   private static String terminateSenders(Connection connection, Collection<String> names)
       throws SQLException {
     List<String> literals = new ArrayList<>();
-    for (String name : names) {
-      literals.add("'" + escapeLiteral(connection, name) + "'");
+    for (String standbyName : names) {
+      literals.add("'" + escapeLiteral(connection, standbyName) + "'");
     }
     return text(connection, TERMINATE_SENDERS_SQL.replace("{names}", String.join(", ", literals)));
   }
@@ -282,7 +282,7 @@ final class WalReceiverControl {
       time.sleep(POLL_INTERVAL);
       detachStatus = sql.run(standby, WalReceiverControl::readStatus);
     }
-    return reading(standby, detachStatus);
+    return buildStatusSql(standby, detachStatus);
   }
 
   /**

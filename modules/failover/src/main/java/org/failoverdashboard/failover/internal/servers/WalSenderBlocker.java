@@ -61,10 +61,10 @@ public final class WalSenderBlocker {
   /** The blocking connections to one server. */
   private static final class BlockingConnections {
     private final List<Connection> openConnections = new ArrayList<>();
-    private boolean left;
+    private boolean closed;
 
     synchronized void add(Connection connection) throws SQLException {
-      if (left) {
+      if (closed) {
         connection.close();
       } else {
         openConnections.add(connection);
@@ -72,7 +72,7 @@ public final class WalSenderBlocker {
     }
 
     synchronized void closeAll() {
-      left = true;
+      closed = true;
       for (Connection connection : openConnections) {
         try {
           connection.close();

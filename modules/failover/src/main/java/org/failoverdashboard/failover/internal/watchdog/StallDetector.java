@@ -29,11 +29,11 @@ final class StallDetector {
   Optional<Thread> findStalledThread(List<LoopProgress> loops, Predicate<LoopProgress> mayBeIdle) {
     Map<Thread, History> updatedHistories = new HashMap<>();
     for (LoopProgress loop : loops) {
-      History before = histories.get(loop.thread());
+      History previous = histories.get(loop.thread());
       int idleChecks =
-          before == null || before.rounds() != loop.rounds() || mayBeIdle.test(loop)
+          previous == null || previous.rounds() != loop.rounds() || mayBeIdle.test(loop)
               ? 0
-              : before.idleChecks() + 1;
+              : previous.idleChecks() + 1;
       updatedHistories.put(loop.thread(), new History(loop.rounds(), idleChecks));
     }
     histories = updatedHistories;

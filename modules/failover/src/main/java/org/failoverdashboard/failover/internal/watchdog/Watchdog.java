@@ -78,7 +78,7 @@ final class Watchdog implements InstanceProgress {
         new PeriodicTask(
             "watchdog-canary", CHECK_INTERVAL.dividedBy(2), () -> virtualThreadRan.set(true));
     PeriodicTask watchdog =
-        new PeriodicTask("watchdog", CHECK_INTERVAL, () -> check(actionThreads));
+        new PeriodicTask("watchdog", CHECK_INTERVAL, () -> checkForStall(actionThreads));
     return List.of(
         new PeriodicTaskRunner(canary.atStartup(), time).startLoop(Thread.ofVirtual().factory()),
         new PeriodicTaskRunner(watchdog, time).startLoop(platformThreads));
@@ -89,7 +89,7 @@ final class Watchdog implements InstanceProgress {
     return stallReason != null;
   }
 
-  private void check(Thread[] actionThreads) {
+  private void checkForStall(Thread[] actionThreads) {
     if (isStalled()) {
       return;
     }
@@ -110,8 +110,8 @@ final class Watchdog implements InstanceProgress {
                     .map(thread -> "supervision stopped in thread " + thread.getName()))
             .orElse(null);
     if (isStalled()) {
-      for (Thread action : actionThreads) {
-        action.start();
+      for (Thread actionThread : actionThreads) {
+        actionThread.start();
       }
     }
   }

@@ -20,14 +20,14 @@ class PoolerRulesTest {
   }
 
   @Test
-  void testsRoutesOnlyOnDeclaredHosts() {
+  void testsPoolerRoutesOnlyOnDeclaredProxyHosts() {
     assertThat(PoolerRules.proxy(POOLER, databaseAt("127.0.0.1")))
         .contains(new HostPort("pool", 5432));
     assertThat(PoolerRules.proxy(POOLER, databaseAt("elsewhere"))).isEmpty();
   }
 
   @Test
-  void warnsWhenTheConsoleLoginMayNeedADatabase() {
+  void warnsWhenConsoleLoginMayDependOnAuthQuery() {
     assertThat(problemsWithAuthQuery("lookup", "app"))
         .noneMatch(PoolerRules::preventsSwitchover)
         .extracting(ClientProblem::cause)

@@ -63,7 +63,7 @@ final class UnresponsiveFirstHostIT {
   }
 
   @Test
-  void plainDriverFailsWithTheSameSettings() throws Exception {
+  void plainDriverTimesOutOnUnresponsiveFirstHost() throws Exception {
     String url = controlDatabase(Fault.DROPS_PACKETS, "secret").getUrl();
 
     assertThatThrownBy(() -> DriverManager.getConnection(url, "postgres", "secret"))
@@ -78,7 +78,7 @@ final class UnresponsiveFirstHostIT {
 
   @ParameterizedTest
   @EnumSource
-  void connectPanelUrlConnectsWhenRetried(Fault fault) throws Exception {
+  void suggestedJdbcUrlConnectsOnRetry(Fault fault) throws Exception {
     String url =
         ConnectionSetting.jdbcUrl(hosts(fault)).replaceAll("DATABASE|USER", "postgres")
             + "&password=secret&socketFactory="

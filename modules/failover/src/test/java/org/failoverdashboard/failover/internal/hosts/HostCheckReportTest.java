@@ -28,12 +28,12 @@ class HostCheckReportTest {
   }
 
   @Test
-  void triesOnlyAvailablePeers() {
+  void connectivityCheckIncludesOnlyAvailablePeers() {
     assertThat(report.scriptArguments()).containsExactly("check", "b:5432");
   }
 
   @Test
-  void passesOnlyChecksReportedAsPassed() {
+  void checksNotReportedByScriptRemainUnverified() {
     List<HostCheck> checks =
         parseChecks(
             0,

@@ -57,7 +57,7 @@ class InstanceHeartbeatIT extends OneCluster {
   }
 
   @Test
-  void hidesStoppedInstancesAndAgesUnresponsiveOnes() throws SQLException {
+  void hidesStoppedInstancesAndShowsHeartbeatAgeOfUnresponsiveOnes() throws SQLException {
     first.renew();
     second.renew();
     control.execute(
@@ -73,7 +73,7 @@ class InstanceHeartbeatIT extends OneCluster {
   }
 
   @Test
-  void restartReplacesThePreviousRun() throws SQLException {
+  void restartedInstanceReplacesItsPreviousEntry() throws SQLException {
     first.renew();
     control.execute("update observer set seen_at = seen_at - interval '11 s'");
 

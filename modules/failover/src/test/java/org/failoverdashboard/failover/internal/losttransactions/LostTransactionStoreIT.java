@@ -43,7 +43,7 @@ class LostTransactionStoreIT {
       """;
 
   @Test
-  void rowsAreEncryptedAuditedAndExpire(@TempDir Path directory) throws SQLException {
+  void lostRowsAreEncryptedAuditedAndEventuallyExpire(@TempDir Path directory) throws SQLException {
     try (ControlPostgres control = new ControlPostgres(directory)) {
       DataSource database = control.dataSource();
       Sql.update(database, "insert into cluster (id, name, policy) values (?, 'orders', '{}')", ID);

@@ -18,7 +18,8 @@ class ScriptReportTest {
     "66, gap, from_a_newer_script, At least 66 lost transactions (incomplete report)",
     "0, gap, wal, An unknown number of lost transactions (incomplete report)"
   })
-  void headlineStatesWhatIsMissing(int count, String type, String reason, String headline) {
+  void headlineSummarizesMissingTransactions(
+      int count, String type, String reason, String headline) {
     String lines =
         """
         {"type":"begin"}

@@ -65,7 +65,7 @@ class DefaultRegionMoveServiceTest {
 
   /** Cluster 1 is at home in eu, and was a guest in uk when that was emptied as well. */
   @Test
-  void skipsAClusterThatReturnedToItsOwnRegion() {
+  void failbackSkipsClusterAlreadyBackInItsOwnRegion() {
     Home foreignCluster = home(1);
     Home localCluster = home(2);
     Stored ukEvacuation = move(Kind.EVACUATE, 2, "uk", State.MOVED, foreignCluster, localCluster);
@@ -88,7 +88,7 @@ class DefaultRegionMoveServiceTest {
 
   /** The servers of eu were still being copied when uk was emptied, or when both came home. */
   @Test
-  void skipsAClusterCoveredByAnEarlierFailback() {
+  void failbackSkipsClusterCoveredByEarlierFailback() {
     Home foreignCluster = home(1);
     Stored euEvacuation = move(Kind.EVACUATE, 1, "eu", State.MOVED, foreignCluster);
     Stored ukEvacuation = move(Kind.EVACUATE, 3, "uk", State.MOVED, foreignCluster);
@@ -124,7 +124,7 @@ class DefaultRegionMoveServiceTest {
 
   /** It is at home in uk, and only stayed in eu on its way. */
   @Test
-  void failsBackFromAnIntermediateRegion() {
+  void clusterFailsBackFromIntermediateRegion() {
     Home localCluster = home(1);
     Stored ukEvacuation = move(Kind.EVACUATE, 1, "uk", State.MOVED, localCluster);
     Stored euEvacuation = move(Kind.EVACUATE, 2, "eu", State.MOVED, localCluster);
@@ -137,7 +137,7 @@ class DefaultRegionMoveServiceTest {
 
   /** It was lost there, and replaced by its neighbour. */
   @Test
-  void skipsAClusterThatNeverLeft() {
+  void failbackSkipsClusterThatWasNeverMoved() {
     Home localCluster = home(1);
     Stored ukEvacuation = move(Kind.EVACUATE, 1, "uk", State.LEFT, localCluster);
     Row unmovedRow =
@@ -166,7 +166,7 @@ class DefaultRegionMoveServiceTest {
 
   /** Its first cluster left eu for uk, and uk for another region; the second was always in uk. */
   @Test
-  void failsBackToTheFirstEvacuatedRegion() {
+  void clusterFailsBackToFirstEvacuatedRegion() {
     Home localCluster = home(1);
     Home intermediateHome = new Home(localCluster.cluster(), new NodeId(new UUID(3, 1)));
     List<Stored> evacuations =

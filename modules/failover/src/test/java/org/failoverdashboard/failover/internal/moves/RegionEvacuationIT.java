@@ -38,7 +38,7 @@ final class RegionEvacuationIT extends MovedClusters {
 
   /** Each region is emptied by an order of its own. */
   @Test
-  void serializesASharedHostAcrossMoves() throws SQLException {
+  void separateMovesWaitForEachOtherOnASharedHost() throws SQLException {
     sharedHosts = true;
     primary(3, remoteNodeId(3));
     UUID euMoveId = startMove(Kind.EVACUATE);
@@ -109,7 +109,7 @@ final class RegionEvacuationIT extends MovedClusters {
 
   /** It was told to have left, and was brought back by a failover before the others had. */
   @Test
-  void movesAReturningPrimaryAgain() throws SQLException {
+  void evacuatesPrimaryAgainWhenItReturnsToTheRegion() throws SQLException {
     UUID id = startMove(Kind.EVACUATE);
     primary(1, remoteNodeId(1));
     moves.setPaused(id, true, ANN);
@@ -142,7 +142,7 @@ final class RegionEvacuationIT extends MovedClusters {
 
   /** It would arrive after the region was told to be empty. */
   @Test
-  void refusesWhileAClusterIsFailingBack() throws SQLException {
+  void refusesEvacuationWhileAClusterIsFailingBack() throws SQLException {
     evacuateAll();
     UUID failbackId = startMove(Kind.RETURN);
     executor.reconcile();
@@ -205,7 +205,7 @@ final class RegionEvacuationIT extends MovedClusters {
 
   /** Their old primaries were still being copied. */
   @Test
-  void unfinishedFailbackCarriesOverToTheNext() throws SQLException {
+  void unfinishedFailbackCarriesOverToTheNextFailback() throws SQLException {
     evacuateAll();
     unresponsiveNodes.addAll(List.of(homeNodeId(2), homeNodeId(3)));
     startMove(Kind.RETURN);
@@ -226,7 +226,7 @@ final class RegionEvacuationIT extends MovedClusters {
   }
 
   @Test
-  void previewShowsARefusal() throws SQLException {
+  void previewShowsWhyEvacuationWouldBeRefused() throws SQLException {
     assertThat(preview(Kind.EVACUATE))
         .extracting(ClusterMovePreview::target)
         .contains("us1", "us2", "us3");

@@ -40,7 +40,7 @@ final class RegionFailbackIT extends MovedClusters {
   }
 
   @Test
-  void unavailableServerDoesNotBlockOtherRetries() throws SQLException {
+  void unavailableServerDoesNotBlockRetriesOfOtherClusters() throws SQLException {
     evacuateAll();
     unresponsiveNodes.addAll(List.of(homeNodeId(2), homeNodeId(3)));
     UUID id = startMove(Kind.RETURN);
@@ -93,7 +93,7 @@ final class RegionFailbackIT extends MovedClusters {
 
   /** Its clients stand in the region that it left, not in the other one. */
   @Test
-  void anotherRegionOfTheDomainDoesNotCountAsFailedBack() throws SQLException {
+  void clusterInAnotherRegionOfItsDomainIsNotFailedBack() throws SQLException {
     execute("insert into region values ('ap', 'Ap', 0, 0, 'eu', 0)");
     UUID other = new UUID(4, 1);
     insertNode(1, other, "ap");
@@ -122,7 +122,7 @@ final class RegionFailbackIT extends MovedClusters {
 
   /** Its own way home is told, however often its primary is lost afterwards. */
   @Test
-  void excludesIncidentsAfterTheFailback() throws SQLException {
+  void reportExcludesIncidentsAfterTheFailback() throws SQLException {
     evacuateAll();
     unresponsiveNodes.add(homeNodeId(3));
     UUID id = startMove(Kind.RETURN);
@@ -258,7 +258,7 @@ final class RegionFailbackIT extends MovedClusters {
    * One completes its way out, one is undone, and the rules replace the lost primary of a third.
    */
   @Test
-  void includesAClusterThatLeavesDuringTheFailback() throws SQLException {
+  void failbackIncludesClusterThatLeavesTheRegionMeanwhile() throws SQLException {
     UUID evacuationId = startMove(Kind.EVACUATE);
     for (int number = 1; number <= 2; number++) {
       executor.reconcile();
@@ -284,7 +284,7 @@ final class RegionFailbackIT extends MovedClusters {
 
   /** Patroni takes its time, and there is no failover of it. */
   @Test
-  void includesAClusterThatPatroniMovesDuringTheFailback() throws SQLException {
+  void failbackIncludesClusterThatPatroniMovesMeanwhile() throws SQLException {
     UUID evacuationId = startMove(Kind.EVACUATE);
     executor.reconcile();
     execute("update operation set handed_over_at = clock_timestamp() - interval '31 s'");
@@ -324,7 +324,7 @@ final class RegionFailbackIT extends MovedClusters {
 
   /** Rolling maintenance: eu is brought home, and us emptied before the servers in eu caught up. */
   @Test
-  void keepsAClusterThatAlreadyReturnedToItsOwnRegion() throws SQLException {
+  void doesNotMoveClusterThatAlreadyReturnedToItsRegion() throws SQLException {
     evacuateAll();
     lags.putAll(
         Map.of(homeNodeId(1), 17L << 20, homeNodeId(2), 17L << 20, homeNodeId(3), 17L << 20));

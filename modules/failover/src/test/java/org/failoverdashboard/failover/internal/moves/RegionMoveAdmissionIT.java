@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Only a running move submits its operations. A client's idempotency key has no effect on it. */
 class RegionMoveAdmissionIT extends MovedClusters {
   @Test
-  void clientKeyDoesNotPreemptASwitchover() throws SQLException {
+  void clientIdempotencyKeyCannotReplaceASwitchoverOfTheMove() throws SQLException {
     UUID moveId = startMove(Kind.EVACUATE);
     UUID forgedId =
         operations.submit(
@@ -34,7 +34,7 @@ class RegionMoveAdmissionIT extends MovedClusters {
   }
 
   @Test
-  void clientKeyDoesNotPreemptTheFailbackOfADrill() throws SQLException {
+  void clientIdempotencyKeyCannotBlockADrillFailback() throws SQLException {
     UUID drillId =
         moves.begin(
             new RegionMoveService.Request(Kind.EVACUATE, "eu", false, "practice", true),
@@ -52,7 +52,7 @@ class RegionMoveAdmissionIT extends MovedClusters {
   }
 
   @Test
-  void pausedMoveRejectsASwitchoverFromAnEarlierRead() {
+  void pausedMoveRejectsSwitchoverBasedOnStaleState() {
     UUID moveId = startMove(Kind.EVACUATE);
     moves.setPaused(moveId, true, ANN);
 

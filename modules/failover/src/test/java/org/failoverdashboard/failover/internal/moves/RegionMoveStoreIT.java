@@ -65,7 +65,7 @@ class RegionMoveStoreIT extends ThreeClusters {
   }
 
   @Test
-  void keepsTheResultUntilARetry() throws SQLException {
+  void keepsClusterMoveResultUntilItIsRetried() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
     insertOperation(id, 1, "'REFUSED'");
     primary(2, remoteNodeId(2));
@@ -161,7 +161,7 @@ class RegionMoveStoreIT extends ThreeClusters {
 
   /** It was held, and brought home before it had ended. */
   @Test
-  void reversedMoveKeepsItsResults() throws SQLException {
+  void evacuationKeepsItsResultsAfterFailback() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
     primary(1, remoteNodeId(1));
 
@@ -218,7 +218,7 @@ class RegionMoveStoreIT extends ThreeClusters {
   }
 
   @Test
-  void sameKeyReturnsTheSameMove() throws SQLException {
+  void sameIdempotencyKeyReturnsTheSameMove() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, "key"));
 
     assertThat(record(entry(Kind.EVACUATE, "key"))).isEqualTo(id);

@@ -70,7 +70,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   private final Set<UUID> startedOperations = new HashSet<>();
 
   @Test
-  void submitsOnceWithinTheWindow() throws SQLException {
+  void submitsScheduledSwitchoverOnceWithinItsWindow() throws SQLException {
     ScheduledSwitchoverStore store = new ScheduledSwitchoverStore(auditedDatabase());
     UUID futureId = scheduleSwitchover(store, 10, 20);
     assertThat(store.read(ScheduledSwitchoverStore.PENDING_CLAUSE).getFirst().window())
@@ -122,7 +122,8 @@ class AppointmentsIT extends LeaderClusterFixture {
   }
 
   @Test
-  void clientKeyDoesNotPreemptAScheduledSwitchover() throws SQLException, FailoverLogException {
+  void clientIdempotencyKeyCannotReplaceAScheduledSwitchover()
+      throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
     UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(auditedDatabase()), -1, 20);
     operationService()
@@ -137,7 +138,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   }
 
   @Test
-  void userDoesNotShareKeysWithARuleOfTheSameName() {
+  void userAndRuleWithSameNameHaveSeparateIdempotencyKeys() {
     predictedOutcome = DecisionOutcome.SWITCH_OVER;
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
     SwitchoverScheduler.Request request =
@@ -151,7 +152,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   }
 
   @Test
-  void retriesARefusalWithinTheWindow() throws SQLException, FailoverLogException {
+  void retriesRefusedSwitchoverWithinItsWindow() throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
     UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(auditedDatabase()), -1, 20);
     scheduler.reconcile();
@@ -180,7 +181,7 @@ class AppointmentsIT extends LeaderClusterFixture {
 
   /** It failed over without its last second, to a standby that was behind. */
   @Test
-  void doesNotRepeatAfterTheControlDatabaseLosesTheRecord()
+  void doesNotRepeatSwitchoverAfterControlDatabaseLosesItsRecord()
       throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
     UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(auditedDatabase()), -1, 20);
@@ -215,7 +216,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   }
 
   @Test
-  void cancelsAfterARollback() throws SQLException, FailoverLogException {
+  void cancelsScheduledSwitchoverAfterItIsRolledBack() throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
     UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(auditedDatabase()), -1, 20);
     scheduler.reconcile();
@@ -264,7 +265,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   }
 
   @Test
-  void cancelsWhenTheRequesterLosesPermission() throws SQLException {
+  void cancelsSwitchoverWhenTheRequesterLosesPermission() throws SQLException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> false);
     UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(auditedDatabase()), -1, 20);
     String reason = "admin scheduled it, but no longer has permission to switch over orders";

@@ -88,7 +88,7 @@ class ApprovalServiceIT extends OneCluster {
   }
 
   @Test
-  void approvalResponseIsAtomicWithItsEvent() {
+  void approvalResponseAndItsEventAreStoredAtomically() {
     UUID id = submitFailover(ANN);
     eventStore = OneCluster::killSession;
 
@@ -113,7 +113,7 @@ class ApprovalServiceIT extends OneCluster {
   }
 
   @Test
-  void requesterCannotApprove() {
+  void requesterCannotApproveOwnRequest() {
     UUID id =
         operationService()
             .submit(failoverRequest(), new Actor("key", "deploy"), Set.of("deploy", "ann"), null);
@@ -127,7 +127,7 @@ class ApprovalServiceIT extends OneCluster {
   }
 
   @Test
-  void rejectsApprovalWhenTheLossHasGrown() {
+  void rejectsApprovalWhenExpectedDataLossHasGrown() {
     UUID id = submitFailover(ANN);
     loss = new DataLoss.AtRisk(5_000, "no quorum");
 
@@ -189,7 +189,7 @@ class ApprovalServiceIT extends OneCluster {
   }
 
   @Test
-  void expiryFollowsThePolicy() {
+  void approvalRequestExpiresAfterThePolicyTimeout() {
     Operation operation = operation(submitFailover(ANN));
 
     assertThat(Objects.requireNonNull(operation.approval()).until())
@@ -214,7 +214,7 @@ class ApprovalServiceIT extends OneCluster {
   }
 
   @Test
-  void responseRequiresAReasonAndAnExistingOperation() {
+  void approvalResponseRequiresAReasonAndAnExistingOperation() {
     UUID id = submitFailover(ANN);
 
     assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, " "))

@@ -53,7 +53,8 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
   }
 
   @Test
-  void doesNotSwitchBackWhenLateSupersededOrNotLeader() throws SQLException, FailoverLogException {
+  void skipsSwitchbackWhenOverdueOrSupersededOrNotLeader()
+      throws SQLException, FailoverLogException {
     runDrill();
     control.execute(
         "update failover set rejoined_at = clock_timestamp(), ended_at = ended_at - interval '11"
@@ -77,7 +78,7 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
   }
 
   @Test
-  void waitsForARollingRestart() throws SQLException, FailoverLogException {
+  void switchbackWaitsForARollingRestart() throws SQLException, FailoverLogException {
     runDrill();
     control.execute("update failover set rejoined_at = clock_timestamp()");
     insertRollingRestart();
@@ -91,7 +92,8 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
   }
 
   @Test
-  void clientKeyDoesNotSuppressTheSwitchback() throws SQLException, FailoverLogException {
+  void clientIdempotencyKeyDoesNotSuppressTheSwitchback()
+      throws SQLException, FailoverLogException {
     runDrill("move " + insertRegionDrill() + " " + CLUSTER + " 1");
     control.execute("update failover set rejoined_at = clock_timestamp()");
 
@@ -101,7 +103,7 @@ class DrillSwitchbackIT extends LeaderClusterFixture {
   }
 
   @Test
-  void skipsClustersOfARegionDrill() throws SQLException, FailoverLogException {
+  void skipsSwitchbackForClustersInARegionDrill() throws SQLException, FailoverLogException {
     OperationParent move = new OperationParent(OperationParent.Type.MOVE, insertRegionDrill(), 1);
     Request request = new Request("orders", Kind.DRILL, "heir", List.of(), "to see it");
     complete(

@@ -43,7 +43,7 @@ class OperationParentMigrationIT {
   /** During a rolling upgrade, the earlier release also writes after the migration. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void linksOnlyTheOperationsOfWorkflows(boolean migrateFirst, @TempDir Path directory)
+  void migrationSetsParentOnlyForWorkflowOperations(boolean migrateFirst, @TempDir Path directory)
       throws SQLException {
     try (ControlPostgres control = new ControlPostgres(directory)) {
       control.execute("create database earlier");

@@ -104,7 +104,7 @@ class OperationsIT extends LeaderClusterFixture {
   }
 
   @Test
-  void operationIsAtomicWithItsEvent() {
+  void operationAndItsEventAreStoredAtomically() {
     eventStore = LeaderClusterFixture::killSession;
 
     assertThatThrownBy(
@@ -116,7 +116,7 @@ class OperationsIT extends LeaderClusterFixture {
   }
 
   @Test
-  void outageErrorExplainsManualFailover() {
+  void controlDatabaseOutageErrorExplainsManualFailover() {
     eventStore = LeaderClusterFixture::killSession;
 
     Request failoverRequest =
@@ -143,7 +143,7 @@ class OperationsIT extends LeaderClusterFixture {
   }
 
   @Test
-  void serializesRequestsIncludingThoseOfPreviousRelease() {
+  void serializesOperationRequestsWithThoseOfThePreviousRelease() {
     eventStore =
         (_, _) -> {
           eventStore = (_, _) -> {};
@@ -297,7 +297,8 @@ class OperationsIT extends LeaderClusterFixture {
   }
 
   @Test
-  void doesNotHandOverWhenExpiredOrPaused() throws SQLException, FailoverLogException {
+  void doesNotHandOperationToPatroniWhenExpiredOrPaused()
+      throws SQLException, FailoverLogException {
     operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, null);
     PendingOperation pending = repository().pendingOperations().getFirst();
 
@@ -372,7 +373,7 @@ class OperationsIT extends LeaderClusterFixture {
   }
 
   @Test
-  void clientKeyDoesNotBypassTheRollingRestartLock() throws SQLException {
+  void clientIdempotencyKeyDoesNotBypassTheRollingRestartLock() throws SQLException {
     String key = insertRollingRestart() + "/2026-01-01T00:00:00Z";
 
     assertThatThrownBy(
@@ -382,7 +383,7 @@ class OperationsIT extends LeaderClusterFixture {
   }
 
   @Test
-  void rollingRestartAdmitsItsOwnSwitchoverOnceUntilItIsCanceled() throws SQLException {
+  void acceptsRollingRestartSwitchoverOnceAndNotAfterCancellation() throws SQLException {
     UUID job = insertRollingRestart();
     UUID first = submitFor(job, 1).id();
     assertThat(first).isNotNull();
@@ -405,7 +406,7 @@ class OperationsIT extends LeaderClusterFixture {
   }
 
   @Test
-  void sameKeyReturnsTheSameOperation() {
+  void sameIdempotencyKeyReturnsTheSameOperation() {
     UUID first =
         operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, "key-1");
     UUID resubmittedId =
@@ -430,7 +431,7 @@ class OperationsIT extends LeaderClusterFixture {
   }
 
   @Test
-  void reportsAllViolationsAtOnce() {
+  void reportsAllValidationErrorsAtOnce() {
     Request invalidRequest =
         new Request("orders", Kind.SWITCHOVER, "nobody", List.of("cool-down"), " ");
 

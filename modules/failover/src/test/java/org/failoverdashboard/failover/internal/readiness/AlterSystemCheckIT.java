@@ -134,7 +134,7 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
 
   /** PostgreSQL shows nothing then of what ALTER SYSTEM wrote. */
   @Test
-  void keepsSettingWhileFilesAreUnreadable() throws Exception {
+  void checkLeavesSettingsUnchangedWhileFilesAreUnreadable() throws Exception {
     execute(standby, "alter system set primary_slot_name = 'mine'");
     writeOwnershipMarker();
     String settingsBefore = queryValue(standby, SETTINGS_SQL);
@@ -152,7 +152,7 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
 
   /** The disk does not take what ALTER SYSTEM writes: here a pipe that is full and nobody reads. */
   @Test
-  void hungDiskLeavesAtMostOneSession() throws Exception {
+  void checkLeavesAtMostOneSessionWhenDiskHangs() throws Exception {
     Path file = settingsFile(standby);
     Files.writeString(file, "search_path = '" + "x".repeat(100_000) + "'\n");
     Path pipe = file.resolveSibling("postgresql.auto.conf.tmp");

@@ -14,18 +14,18 @@ final class ControlPlacementTest {
       List.of(instance("eu", true, 1), instance("us", false, 1), instance("ap", true, 60));
 
   @Test
-  void detectsTheRegionFromRunningInstancesOnly() {
+  void detectsControlDatabaseRegionFromRunningInstancesOnly() {
     assertThat(ControlPlacement.detect(instances)).hasValue("eu");
   }
 
   @Test
-  void detectsNothingWhenSeveralRegionsAreNear() {
+  void detectsNoRegionWhenSeveralHaveLowLatency() {
     assertThat(ControlPlacement.detect(List.of(instance("eu", true, 1), instance("us", true, 1))))
         .isEmpty();
   }
 
   @Test
-  void suggestsARegionOnlyIfItHasFewerPrimaries() {
+  void suggestsOnlyRegionWithFewerPrimariesThanCurrentOne() {
     assertThat(ControlPlacement.betterRegion("eu", instances, List.of("eu", "eu", "us")))
         .hasValue("us");
     assertThat(ControlPlacement.betterRegion("us", instances, List.of("eu", "us"))).isEmpty();

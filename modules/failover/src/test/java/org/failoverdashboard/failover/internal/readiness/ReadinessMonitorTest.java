@@ -94,7 +94,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   }
 
   @Test
-  void waitsUntilEveryNodeWasProbed() {
+  void delaysFirstCheckUntilEveryNodeWasProbed() {
     unprobedNodes.add("beta");
     monitor.checkDueClusters();
     assertThat(inspectedNodes).isEmpty();
@@ -114,7 +114,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   }
 
   @Test
-  void rechecksWhenServerReturns() {
+  void rechecksReadinessWhenServerRecovers() {
     respondingNodes.add("alpha");
     monitor.checkDueClusters();
     inspectedNodes.clear();
@@ -127,7 +127,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   }
 
   @Test
-  void operationIgnoresResultFromBeforeServerReturned() throws InterruptedException {
+  void operationIgnoresReadinessCheckedBeforeServerRecovered() throws InterruptedException {
     respondingNodes.add("alpha");
     monitor.checkDueClusters();
     inspectedNodes.clear();
@@ -140,7 +140,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
 
   /** Every server answers all along, also in a switchover that is undone. */
   @Test
-  void rechecksWhenClusterBecomesHealthy() {
+  void rechecksReadinessWhenClusterBecomesHealthy() {
     respondingNodes.addAll(List.of("alpha", "beta"));
     diagnosisKind = Kind.NO_PRIMARY;
     monitor.checkDueClusters();
@@ -156,7 +156,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   }
 
   @Test
-  void retriesServerThatRespondsToMonitoring() {
+  void retriesInspectionOfServerThatRespondsToMonitoring() {
     respondingNodes.add("beta");
     monitor.checkDueClusters();
 
@@ -191,7 +191,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   }
 
   @Test
-  void operationUsesRecentResultOrRechecks() throws InterruptedException {
+  void operationReusesOnlyRecentReadinessResult() throws InterruptedException {
     monitor.checkNow(observeCluster());
     monitor.checkNow(observeCluster());
     assertThat(inspectedNodes).hasSize(2);
@@ -207,7 +207,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   }
 
   @Test
-  void dryRunUsesRecentResultOrRechecks() throws InterruptedException {
+  void dryRunReusesOnlyRecentReadinessResult() throws InterruptedException {
     monitor.checkNow(observeCluster());
     nanos += Duration.ofSeconds(4).toNanos();
     wrongPasswords.add("alpha");
@@ -237,7 +237,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   }
 
   @Test
-  void rechecksOnDemandUnlessFailoverIsImminent() throws InterruptedException {
+  void rechecksReadinessOnDemandUnlessFailoverIsImminent() throws InterruptedException {
     ClusterId cluster = new ClusterId(new UUID(1, 1));
     monitor.now(cluster);
     nanos += Duration.ofSeconds(4).toNanos();
@@ -252,7 +252,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
 
   /** Somebody else may act on them. Whoever failed to answer is not waited for. */
   @Test
-  void rechecksStaleOwnershipBeforeChangingServers() throws InterruptedException {
+  void rechecksStaleClusterOwnershipBeforeChangingServers() throws InterruptedException {
     diagnosisKind = Kind.PRIMARY_DEAD;
     unprobedNodes.add("beta");
 
@@ -267,7 +267,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
 
   /** Patroni may restart the primary at once. */
   @Test
-  void defersToPatroniAsSoonAsConfigured() throws InterruptedException {
+  void treatsClusterAsPatroniManagedAsSoonAsConfigured() throws InterruptedException {
     monitor.checkNow(observeCluster());
     inspectedNodes.clear();
     patroniConfigured = true;
@@ -410,7 +410,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   }
 
   @Test
-  void hostResultsExpireAndThenCountAsUnverified() throws InterruptedException {
+  void expiredHostCheckResultsCountAsUnverified() throws InterruptedException {
     respondingNodes.addAll(List.of("alpha", "beta"));
     hostScript.respond(127, "failover-host: not found");
     ClusterObserved cluster = all().getFirst();

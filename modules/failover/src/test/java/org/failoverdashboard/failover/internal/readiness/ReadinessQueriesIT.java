@@ -113,7 +113,7 @@ final class ReadinessQueriesIT {
   }
 
   @Test
-  void findsPgpoolWithOnlyPgMonitor() throws SQLException {
+  void detectsPgpoolWithOnlyThePgMonitorRole() throws SQLException {
     execute(primary, "create role managed login password 'm' in role pg_monitor");
     assertThat(facts(inspect(primary, "managed", "m"), Kind.PGPOOL)).isEmpty();
 
@@ -280,7 +280,7 @@ final class ReadinessQueriesIT {
 
   /** Another library stands in for the extension: only its name is asked for. */
   @Test
-  void slotSyncedByExtensionIsReady() throws Exception {
+  void logicalSlotSyncedByExtensionIsReadyForFailover() throws Exception {
     Path libraryDirectory =
         Path.of(queryValue(primary, "select setting from pg_config where name = 'PKGLIBDIR'"));
     Path extension = directory.resolve("pg_failover_slots");
@@ -394,7 +394,7 @@ final class ReadinessQueriesIT {
 
   /** A standby lets nobody drop what it copied: that goes with the primary's. */
   @Test
-  void reportsInvalidatedSlotWhereItCanBeDropped() throws Exception {
+  void reportsInvalidatedSlotOnServerThatCanDropIt() throws Exception {
     String upstream = queryValue(standby, "show primary_conninfo");
     execute(
         primary,

@@ -88,7 +88,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   }
 
   @Test
-  void respectsTheLongerLeaseOfAnEarlierRelease() throws SQLException {
+  void respectsUnexpiredLongerLeaseFromAnEarlierVersion() throws SQLException {
     control.execute("update lease set expires_at = clock_timestamp() + interval '6 s'");
     LeaderLease current = new LeaderLease(database, "current", new SystemTime());
 
@@ -99,7 +99,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
 
   /** Its holder is gone, and the database's clock was set back since. */
   @Test
-  void takesOverAnImpossiblyLongLease() throws SQLException {
+  void takesOverLeaseWithImplausiblyDistantExpiry() throws SQLException {
     control.execute("update lease set expires_at = expires_at + interval '1 hour'");
 
     second.renew();
@@ -109,7 +109,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
 
   /** As with another secret key than the one that the passwords were stored with. */
   @Test
-  void instanceWithoutPasswordsYieldsLeadership() throws SQLException {
+  void instanceWithoutNodePasswordsYieldsLeadership() throws SQLException {
     AtomicBoolean canDecrypt = new AtomicBoolean();
     AtomicBoolean hasConnections = new AtomicBoolean();
     LeaderElection leaderElection =
@@ -132,7 +132,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   }
 
   @Test
-  void onlyOneClaimPerTermSucceeds() throws FailoverLogException {
+  void onlyOneFailoverClaimPerTermSucceeds() throws FailoverLogException {
     FailoverClaim claim = claim(first);
 
     assertThat(claim.term()).isEqualTo(1);
@@ -156,7 +156,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   }
 
   @Test
-  void takeoverIsAtomicWithItsEvent() {
+  void clusterTakeoverAndItsEventAreStoredAtomically() {
     OwnershipStore ownershipStore =
         new OwnershipStore(
             database,
@@ -181,7 +181,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   }
 
   @Test
-  void nonLeaderCannotClaim() throws SQLException {
+  void nonLeaderCannotClaimAFailover() throws SQLException {
     second.renew();
 
     assertRefused(() -> claim(second));
@@ -251,7 +251,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   }
 
   @Test
-  void nextLeaderReadsTheProgress() throws FailoverLogException {
+  void nextLeaderReadsTheFailoverProgress() throws FailoverLogException {
     FailoverClaim claim = claim(first);
     repository(first).recordDetachIntent(claim, Map.of(candidate, "host=old"));
     repository(first).recordDetachIntent(claim, Map.of(candidate, ""));
@@ -264,7 +264,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   }
 
   @Test
-  void publishesToTheInventoryAndRejectsWritesAfterTheEnd() throws FailoverLogException {
+  void publishesNewPrimaryAndRejectsWritesAfterFailoverEnds() throws FailoverLogException {
     FailoverClaim claim = claim(first);
 
     repository(first).publish(claim, candidate, true);
@@ -340,7 +340,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   }
 
   @Test
-  void keepsVotesSeparatePerNode() throws FailoverLogException {
+  void storesDiagnosisVotesSeparatelyPerNode() throws FailoverLogException {
     Diagnosis deadDiagnosis =
         new Diagnosis(Diagnosis.Kind.PRIMARY_DEAD, oldPrimary.id(), "it is dead");
     JdbcVoteStore localStore = new JdbcVoteStore(database, "here");
@@ -425,7 +425,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   }
 
   @Test
-  void marksFormerPrimaryAwaitedByCommits() throws FailoverLogException {
+  void marksFormerPrimaryWhenCommitsWaitForItsRejoin() throws FailoverLogException {
     FailoverClaim claim = claim(first);
     repository(first).recordIntent(claim, Map.of(FailoverStep.FENCE, List.of(oldPrimary)));
     assertThat(repository(second).progress(claim).fencing()).isTrue();
@@ -443,7 +443,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   }
 
   @Test
-  void listsAFailedPromotedNodeUntilItRejoins() throws FailoverLogException {
+  void failedPromotedNodeIsRejoinCandidateUntilItRejoins() throws FailoverLogException {
     FailoverClaim claim = claim(first);
     repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(spareStandby)));
     repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(candidate)));
@@ -463,7 +463,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
 
   /** As after a promotion by hand: heir is adopted, and old comes back. */
   @Test
-  void listsAFencedNodeUntilItRejoins() throws FailoverLogException, SQLException {
+  void fencedNodeIsRejoinCandidateUntilItRejoins() throws FailoverLogException, SQLException {
     control.execute("update cluster set primary_node = '" + oldPrimary.id() + "'");
     JdbcFailoverRepository repository = repository(first);
     repository.adopt(cluster(), candidate.id(), first.token());
@@ -491,7 +491,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   }
 
   @Test
-  void listsAReplacedAndFencedNodeOnce() throws FailoverLogException {
+  void listsReplacedAndFencedNodeOnceAsRejoinCandidate() throws FailoverLogException {
     FailoverClaim claim = claim(first);
     JdbcFailoverRepository repository = repository(first);
     repository.publish(claim, candidate, true);
@@ -561,7 +561,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   }
 
   @Test
-  void readsAnotherInstancesSuspicion() throws FailoverLogException, SQLException {
+  void readsFailureSuspicionRecordedByAnotherInstance() throws FailoverLogException, SQLException {
     JdbcVoteStore localStore = new JdbcVoteStore(database, "here");
     JdbcVoteStore remoteStore = new JdbcVoteStore(database, "there");
     ClusterId clusterId = new ClusterId(CLUSTER);
@@ -585,7 +585,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
 
   /** So it follows old as a cascade, should that come back first. */
   @Test
-  void unavailableStandbyMissedTheFailoverUntilRepointed() throws FailoverLogException {
+  void unavailableStandbyCountsAsHavingMissedFailoverUntilRepointed() throws FailoverLogException {
     ClusterId clusterId = cluster().id();
     JdbcFailoverRepository repository = repository(first);
     FailoverClaim claim = claim(first);

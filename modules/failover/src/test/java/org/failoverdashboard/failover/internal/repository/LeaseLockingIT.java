@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Holds commits back, as a distant synchronous standby does, and checks which statements wait. */
 final class LeaseLockingIT extends TwoInstancesFixture {
   @Test
-  void claimDoesNotWaitForStandbyOrOtherRenewals() throws Exception {
+  void leaseClaimDoesNotWaitForStandbyOrOtherRenewals() throws Exception {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       requireStandby("absent");
       try {

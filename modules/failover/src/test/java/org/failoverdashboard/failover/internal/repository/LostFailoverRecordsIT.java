@@ -58,7 +58,7 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
 
   /** A cluster that was switched away from has a term and no primary. */
   @Test
-  void restoresATermWithoutAPrimary() throws FailoverLogException, SQLException {
+  void restoresLostTermWhenNoPrimaryIsKnown() throws FailoverLogException, SQLException {
     repository(first).adopt(cluster().withTerm(3, null), candidate.id(), first.token());
 
     assertThat(queryLong("select term from cluster where primary_node = '" + candidate.id() + "'"))
@@ -66,7 +66,7 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
   }
 
   @Test
-  void restoresALostFailover() throws FailoverLogException, SQLException {
+  void restoresALostFailoverRecord() throws FailoverLogException, SQLException {
     JdbcFailoverRepository repository = repository(first);
     FailoverClaim claim = claim(repository, first);
     repository.recordDetachIntent(claim, Map.of(candidate, "host=old"));
@@ -85,7 +85,7 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
   }
 
   @Test
-  void upstreamSurvivesALostFailover() throws FailoverLogException, SQLException {
+  void storedUpstreamSurvivesLossOfFailoverRecord() throws FailoverLogException, SQLException {
     JdbcFailoverRepository repository = repository(first);
     FailoverClaim claim = claim(repository, first);
     assertThat(repository.lastUpstream(candidate)).isEmpty();
@@ -119,7 +119,7 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
 
   /** The inventory has read meanwhile that the old primary is published in that term. */
   @Test
-  void restoresALostEndRecord() throws FailoverLogException, SQLException {
+  void restoresLostRecordOfFailoverCompletion() throws FailoverLogException, SQLException {
     List<NodeId> publishedNodes = new ArrayList<>();
     JdbcFailoverRepository repository =
         repository(
@@ -164,7 +164,8 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
 
   /** Else the old primary would stay published in its term. */
   @Test
-  void doesNotCompleteWhenThePublicationIsLost() throws FailoverLogException, SQLException {
+  void failoverDoesNotCompleteWhenItsPublicationRecordIsLost()
+      throws FailoverLogException, SQLException {
     JdbcFailoverRepository repository = repository(first, new FixedInventory(cluster()));
     FailoverClaim claim = claim(repository, first);
     repository.publish(claim, candidate, true);
@@ -199,7 +200,7 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
   }
 
   @Test
-  void restoresAfterRenewingALostLease() throws FailoverLogException, SQLException {
+  void restoresFailoverRecordAfterRenewingALostLease() throws FailoverLogException, SQLException {
     JdbcFailoverRepository repository = repository(first);
     claim(repository, first);
     control.execute(

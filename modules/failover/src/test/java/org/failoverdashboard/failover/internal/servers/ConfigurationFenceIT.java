@@ -96,7 +96,7 @@ final class ConfigurationFenceIT extends OldPrimary {
 
   /** As where one signs in as himself and acts as the owner of everything. */
   @Test
-  void keepsOwnSessionsWhenRoleIsSwitched() throws Exception {
+  void fenceKeepsItsOwnSessionsWhenRoleIsSwitched() throws Exception {
     execute(oldPrimary, "create role owner superuser", "alter role failover set role = 'owner'");
     try (LabServers.Connections monitorConnections =
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password())) {
@@ -128,7 +128,7 @@ final class ConfigurationFenceIT extends OldPrimary {
   }
 
   @Test
-  void terminatesAndReportsWriters() throws Exception {
+  void fenceTerminatesAndReportsWritingSessions() throws Exception {
     servers.fence(node(oldPrimary));
     FencedWriteDetector detector = new FencedWriteDetector(new NodeSql(connections, node -> false));
     try (Connection writerConnection = connect("app");
@@ -137,9 +137,9 @@ final class ConfigurationFenceIT extends OldPrimary {
       statement.execute("begin");
       statement.execute("insert into t values (1)");
 
-      WriteActivity activity = detector.check(node(oldPrimary), true, null);
+      WriteActivity activity = detector.checkWriters(node(oldPrimary), true, null);
       while (activity.tried() == CommitProbe.CommitOutcome.UNKNOWN) {
-        activity = detector.check(node(oldPrimary), true, null);
+        activity = detector.checkWriters(node(oldPrimary), true, null);
       }
 
       assertThat(activity.writers()).startsWith("app (");
@@ -149,34 +149,40 @@ final class ConfigurationFenceIT extends OldPrimary {
     }
     servers.unfence(node(oldPrimary));
     assertThat(isAcknowledged("app", "insert into t values (1)")).isTrue();
-    assertThat(detector.check(node(oldPrimary), true, null).tried())
+    assertThat(detector.checkWriters(node(oldPrimary), true, null).tried())
         .isEqualTo(CommitProbe.CommitOutcome.UNKNOWN);
   }
 
   /** No setting of the server holds him, and he is gone when anybody looks. */
   @Test
-  void detectsSessionThatOverridesBothSettings() throws Exception {
+  void detectsSessionThatOverridesBothFenceSettings() throws Exception {
     execute(oldPrimary, "create unlogged table u (i int)", "grant all on u to plain");
     servers.fencePermanently(node(oldPrimary));
     FencedWriteDetector detector = new FencedWriteDetector(new NodeSql(connections, node -> false));
-    WriteActivity first = detector.check(node(oldPrimary), true, null);
+    WriteActivity first = detector.checkWriters(node(oldPrimary), true, null);
 
     assertThat(isAcknowledged("plain", "begin read write", "insert into t values (1)", "commit"))
         .isFalse();
-    WriteActivity whileBlocked = detector.check(node(oldPrimary), false, first.look());
+    WriteActivity whileBlocked = detector.checkWriters(node(oldPrimary), false, first.look());
     assertThat(whileBlocked.writers()).startsWith("plain (");
-    WriteActivity afterTermination = detector.check(node(oldPrimary), false, whileBlocked.look());
+    WriteActivity afterTermination =
+        detector.checkWriters(node(oldPrimary), false, whileBlocked.look());
     assertThat(afterTermination.acknowledged()).as("of whom was held, and ended").isFalse();
 
     assertThat(commitsWithOverrides("insert into t values (2)")).isTrue();
-    WriteActivity activity = detector.check(node(oldPrimary), false, afterTermination.look());
+    WriteActivity activity =
+        detector.checkWriters(node(oldPrimary), false, afterTermination.look());
     assertThat(activity.acknowledged()).isTrue();
 
     assertThat(isAcknowledged("plain", "begin read write", "insert into u values (1)", "commit"))
         .isTrue();
-    WriteActivity afterUnloggedWrite = detector.check(node(oldPrimary), false, activity.look());
+    WriteActivity afterUnloggedWrite =
+        detector.checkWriters(node(oldPrimary), false, activity.look());
     assertThat(afterUnloggedWrite.acknowledged()).isTrue();
-    assertThat(detector.check(node(oldPrimary), false, afterUnloggedWrite.look()).acknowledged())
+    assertThat(
+            detector
+                .checkWriters(node(oldPrimary), false, afterUnloggedWrite.look())
+                .acknowledged())
         .isFalse();
   }
 
@@ -186,15 +192,16 @@ final class ConfigurationFenceIT extends OldPrimary {
     isAcknowledged("plain", "begin", "insert into t values (1)", "prepare transaction 'x'");
     servers.fencePermanently(node(oldPrimary));
     FencedWriteDetector detector = new FencedWriteDetector(new NodeSql(connections, node -> false));
-    WriteActivity first = detector.check(node(oldPrimary), true, null);
-    WriteActivity idleActivity = detector.check(node(oldPrimary), false, first.look());
+    WriteActivity first = detector.checkWriters(node(oldPrimary), true, null);
+    WriteActivity idleActivity = detector.checkWriters(node(oldPrimary), false, first.look());
     assertThat(idleActivity.acknowledged()).isFalse();
 
     commitsWithOverrides("commit prepared 'x'");
 
-    WriteActivity activity = detector.check(node(oldPrimary), false, idleActivity.look());
+    WriteActivity activity = detector.checkWriters(node(oldPrimary), false, idleActivity.look());
     assertThat(activity.acknowledged()).isTrue();
-    assertThat(detector.check(node(oldPrimary), false, activity.look()).acknowledged()).isFalse();
+    assertThat(detector.checkWriters(node(oldPrimary), false, activity.look()).acknowledged())
+        .isFalse();
   }
 
   /**
@@ -242,7 +249,7 @@ final class ConfigurationFenceIT extends OldPrimary {
       assertThat(worker.isValid(5)).isFalse();
     }
     try (Connection worker = connect("plain", name)) {
-      WriteActivity activity = detector.check(node(oldPrimary), false, null);
+      WriteActivity activity = detector.checkWriters(node(oldPrimary), false, null);
       assertThat(activity.writers()).contains("pglogical apply 5:77");
       assertThat(activity.unheld()).isTrue();
       assertThat(worker.isValid(5)).isFalse();
@@ -272,7 +279,7 @@ final class ConfigurationFenceIT extends OldPrimary {
       newOperations.fence(node(oldPrimary));
       FencedWriteDetector detector =
           new FencedWriteDetector(new NodeSql(monitorConnections, node -> false));
-      WriteActivity beforePermanentFence = detector.check(node(oldPrimary), true, null);
+      WriteActivity beforePermanentFence = detector.checkWriters(node(oldPrimary), true, null);
       assertThat(isAcknowledged("plain", writeStatements)).isTrue();
       assertThat(beforePermanentFence.tried()).isEqualTo(CommitProbe.CommitOutcome.ACKNOWLEDGED);
       assertThat(beforePermanentFence.unheld()).isTrue();
@@ -280,14 +287,14 @@ final class ConfigurationFenceIT extends OldPrimary {
       assertThat(newOperations.fencePermanently(node(oldPrimary)).closed())
           .contains("ALTER ROLE ALL SET synchronous_commit = on");
       assertThat(isAcknowledged("plain", writeStatements)).isFalse();
-      WriteActivity afterPermanentFence = detector.check(node(oldPrimary), true, null);
+      WriteActivity afterPermanentFence = detector.checkWriters(node(oldPrimary), true, null);
       assertThat(afterPermanentFence.tried()).isEqualTo(CommitProbe.CommitOutcome.HELD);
       assertThat(afterPermanentFence.unheld()).isFalse();
     }
   }
 
   @Test
-  void laterChangeOrFenceStopsSuspendedStandbyListWrite() throws Exception {
+  void rejectsDelayedStandbyListWriteAfterNewerChangeOrFence() throws Exception {
     String list = ManagedStandbyNames.of(List.of("b"));
     assertThatThrownBy(() ->
             writeStandbyList(

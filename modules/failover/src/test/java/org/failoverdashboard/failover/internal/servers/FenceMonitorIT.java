@@ -238,7 +238,7 @@ final class FenceMonitorIT extends OldPrimary {
 
   /** Two that were promoted one after the other from the first timeline both began the second. */
   @Test
-  void checksFormerPrimaryWithSameTimelineId() throws Exception {
+  void checksFenceOfFormerPrimaryWithSameTimelineId() throws Exception {
     servers.fencePermanently(node(oldPrimary));
     List<DomainEvent> events = new ArrayList<>();
     FenceMonitor monitor =

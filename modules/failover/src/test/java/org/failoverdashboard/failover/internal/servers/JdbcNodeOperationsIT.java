@@ -121,7 +121,7 @@ final class JdbcNodeOperationsIT {
 
   /** As Patroni signs in, a moment after it was started; asked over a session from before. */
   @Test
-  void detectsOtherManagerWhenReadingUpstream() throws Exception {
+  void detectsOtherFailoverManagerWhenReadingUpstream() throws Exception {
     assertThat(servers.upstream(node(candidate)).manager()).isEmpty();
 
     try (Connection patroniConnection = candidate.server().connect("postgres")) {
@@ -132,7 +132,7 @@ final class JdbcNodeOperationsIT {
 
   /** What is changed in that file weeks later would have no effect otherwise. */
   @Test
-  void restoreKeepsUpstreamInOriginalFile() throws Exception {
+  void restoresUpstreamToItsOriginalConfigurationFile() throws Exception {
     String upstream = queryValue(candidate, "show primary_conninfo");
     Files.writeString(
         Path.of(queryValue(candidate, "show config_file")),
@@ -207,7 +207,7 @@ final class JdbcNodeOperationsIT {
   }
 
   @Test
-  void promotesDetachedStandbyAndRepointsOther() throws Exception {
+  void promotesDetachedStandbyAndRepointsOtherStandby() throws Exception {
     Promoted promoted = replacePrimary();
 
     assertThat(promoted.timeline()).isEqualTo(2);
@@ -217,7 +217,7 @@ final class JdbcNodeOperationsIT {
 
   /** An old primary that came back meanwhile is fenced once nothing else is under way. */
   @Test
-  void failsImmediatelyForNodeOutOfRecovery() throws Exception {
+  void repointFailsImmediatelyForNodeNotInRecovery() throws Exception {
     String upstream = servers.upstream(node(other)).connection();
 
     assertThatThrownBy(() ->
@@ -258,7 +258,7 @@ final class JdbcNodeOperationsIT {
   }
 
   @Test
-  void waitTimesOutWithSlowCondition() throws Exception {
+  void serverSideWaitTimesOutWhenConditionQueryIsSlow() throws Exception {
     String waitSql = NodeSql.waitUntil("false", "perform pg_sleep(0.1)");
     try (Connection connection = candidate.server().connect("postgres")) {
       connection.createStatement().execute("set statement_timeout = '10s'");
@@ -363,7 +363,7 @@ final class JdbcNodeOperationsIT {
 
   /** Its receiver goes on until the delay is over: nobody waits for that. */
   @Test
-  void delayedStandbyReportsRemainingSender() throws Exception {
+  void detachOfDelayedStandbyReportsRemainingWalSender() throws Exception {
     execute(other, "alter system set recovery_min_apply_delay = '1h'");
     execute(other, "select pg_reload_conf()");
     awaitSetting(other, "recovery_min_apply_delay", "1h");
@@ -488,7 +488,7 @@ final class JdbcNodeOperationsIT {
 
   /** PostgreSQL has switched the timeline by then (xlog.c, {@code StartupXLOG}). */
   @Test
-  void blockedRecoveryEndCommandKeepsNewTimelineInRecovery() throws Exception {
+  void blockedRecoveryEndCommandKeepsServerInRecoveryOnNewTimeline() throws Exception {
     execute(
         candidate, "alter system set recovery_end_command = 'sleep 5'", "select pg_reload_conf()");
     awaitSetting(candidate, "recovery_end_command", "sleep 5");
@@ -520,7 +520,7 @@ final class JdbcNodeOperationsIT {
    * since a promotion waits for a receiver that waits for a name's resolution.
    */
   @Test
-  void promotesBeforeSessionHasReloaded() throws Exception {
+  void promotesStandbyBeforeSessionHasReloadedConfiguration() throws Exception {
     oldPrimary.server().killHost();
     walReceiverControl.detach(node(candidate), TIMEOUT);
     execute(candidate, "alter system set primary_conninfo = 'host=/nowhere'");
@@ -608,7 +608,7 @@ final class JdbcNodeOperationsIT {
   }
 
   @Test
-  void worksWithoutPlpgsql() throws Exception {
+  void nodeOperationsWorkWithoutPlpgsql() throws Exception {
     execute(oldPrimary, "drop extension plpgsql");
     assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
     oldPrimary.server().stop(StopMode.FAST);

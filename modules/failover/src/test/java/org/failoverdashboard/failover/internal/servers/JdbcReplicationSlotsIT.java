@@ -191,7 +191,7 @@ final class JdbcReplicationSlotsIT {
 
   /** Nobody but this program moves that on there, and the cascade passes it to the primary. */
   @Test
-  void abandonedCascadeSlotRetainsNoRows() throws Exception {
+  void abandonedCascadingStandbySlotHoldsNoXmin() throws Exception {
     String hasXminSql =
         "select xmin is not null from pg_replication_slots where slot_name = '"
             + slotName(laggingStandby)
@@ -235,7 +235,7 @@ final class JdbcReplicationSlotsIT {
   }
 
   @Test
-  void streamsWithoutSlotWhenSlotsAreExhausted() throws Exception {
+  void standbyStreamsWithoutSlotWhenSlotsAreExhausted() throws Exception {
     PrimaryConninfoEditor conninfoEditor =
         new PrimaryConninfoEditor(sql, new WalReceiverControl(sql, _ -> 1, time), time);
     String upstream = conninfoEditor.upstream(node(laggingStandby)).connection();

@@ -124,7 +124,7 @@ final class LeastPrivilegeIT {
 
   /** Another observer took the switchover for abandoned while this one's host stood still. */
   @Test
-  void releasedPrimaryPreventsPromotion() throws Exception {
+  void doesNotPromoteAfterOldPrimaryIsUnfenced() throws Exception {
     JdbcNodeOperations servers = operationsAs("actor", "a");
     Lsn end = servers.quiesce(node(oldPrimary), 1, TIMEOUT);
     servers.catchUp(node(candidate), end, TIMEOUT);
@@ -187,7 +187,7 @@ final class LeastPrivilegeIT {
 
   /** By then it receives nothing any more, and nobody else would read where it stands. */
   @Test
-  void readsStandbyWithoutFileListingPrivilege() throws Exception {
+  void readsStandbyPositionWithoutFileListingPrivilege() throws Exception {
     execute(oldPrimary, "revoke execute on function pg_ls_waldir() from pg_monitor");
     awaitQueryResult(
         candidate, "select has_function_privilege('actor', 'pg_ls_waldir()', 'execute')", "f");
@@ -214,7 +214,7 @@ final class LeastPrivilegeIT {
   }
 
   @Test
-  void slotsRequireReplicationAttribute() throws Exception {
+  void managingSlotsRequiresReplicationAttribute() throws Exception {
     String createSlotSql = "select pg_create_physical_replication_slot('kept', true)";
     assertThatThrownBy(() -> executeAs("actor", "a", createSlotSql))
         .hasMessageContaining("replication slots");
@@ -242,7 +242,7 @@ final class LeastPrivilegeIT {
 
   /** Commits would wait for a standby that waits for its slot. */
   @Test
-  void streamsWithoutSlotWhenCreationFails() throws Exception {
+  void standbyStreamsWithoutSlotWhenSlotCreationFails() throws Exception {
     replacePrimaryWithSlot();
 
     assertThat(queryValue(other, "show primary_slot_name")).isEmpty();

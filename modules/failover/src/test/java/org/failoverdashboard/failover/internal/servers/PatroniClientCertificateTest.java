@@ -70,7 +70,7 @@ class PatroniClientCertificateTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void reportsAMissingCertificateAndUsesANewOne(boolean certificateRequired) throws Exception {
+  void reportsMissingCertificateAndLoadsItOnceAdded(boolean certificateRequired) throws Exception {
     AtomicReference<PrivateKeyEntry> current = new AtomicReference<>();
     try (StandInPatroni patroni =
         StandInPatroni.withClientVerification(server, certificateRequired)) {

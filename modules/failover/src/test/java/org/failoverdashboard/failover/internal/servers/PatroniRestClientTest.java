@@ -128,7 +128,7 @@ class PatroniRestClientTest implements Inventory {
   }
 
   @Test
-  void distinguishesRefusalFromPossiblyStartedOperation() throws InterruptedException {
+  void distinguishesRefusedRequestFromPossiblyStartedOperation() throws InterruptedException {
     patroni.responseBody = "leader name does not match";
     patroni.status = 412;
     assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN_STATUS, null))
@@ -147,7 +147,8 @@ class PatroniRestClientTest implements Inventory {
     "504, Gateway Timeout",
     "200, Switched over to \"n3\" instead of \"n2\""
   })
-  void defersUncertainResultToProbes(int status, String message) throws InterruptedException {
+  void uncertainResponseIsReportedAsInProgress(int status, String message)
+      throws InterruptedException {
     patroni.status = status;
     patroni.responseBody = message;
 
@@ -251,7 +252,7 @@ class PatroniRestClientTest implements Inventory {
   }
 
   @Test
-  void listsEveryNodeWhenNoneResponds() throws InterruptedException {
+  void errorListsEveryNodeWhenNoneResponds() throws InterruptedException {
     patroni.close();
 
     assertThat(rest.status(cluster).silence()).contains("n1: cannot connect", "n2: cannot connect");

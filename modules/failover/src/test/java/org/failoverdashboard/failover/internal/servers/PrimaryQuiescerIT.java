@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** A switchover takes the writers from a primary, or touches none. */
 final class PrimaryQuiescerIT extends OldPrimary {
   @Test
-  void refusesEarlyWhenSettingsBypassFence() throws Exception {
+  void refusesToQuiesceWhenSettingsWouldBypassFence() throws Exception {
     String before = queryValue(oldPrimary, FILE_SETTINGS_SQL);
     execute(oldPrimary, "alter database postgres set synchronous_commit = off");
     assertThatThrownBy(() -> servers.quiesce(node(oldPrimary), 1, TIMEOUT))
@@ -71,7 +71,7 @@ final class PrimaryQuiescerIT extends OldPrimary {
 
   /** Drivers set their sessions read-write without being asked to. */
   @Test
-  void refusesWhenAsynchronousClientKeepsWriting() throws Exception {
+  void refusesToQuiesceWhileAsynchronousClientKeepsWriting() throws Exception {
     execute(
         oldPrimary,
         "alter system set autovacuum = off",
@@ -115,7 +115,7 @@ final class PrimaryQuiescerIT extends OldPrimary {
 
   /** It is the checkpointer that makes commits wait, when it comes to it. */
   @Test
-  void readsFinalPositionOnlyAfterCommitsBlock() throws Exception {
+  void readsFinalWalPositionOnlyAfterCommitsBlock() throws Exception {
     String checkpointerPid =
         queryValue(
             oldPrimary, "select pid from pg_stat_activity where backend_type = 'checkpointer'");

@@ -42,7 +42,7 @@ class RejoinCommandTest {
           0);
 
   @Test
-  void substitutesPlaceholdersWithoutSplitting() {
+  void substitutesPlaceholdersWithoutSplittingArguments() {
     RejoinCommand command = command("  ssh {node_host}  rejoin {primary_host}:{primary_port} ");
 
     assertThat(command.arguments(request("pg_old", true), RejoinCommand.Requirement.SAVE_DIVERGED))
@@ -71,7 +71,7 @@ class RejoinCommandTest {
   }
 
   @Test
-  void runsWithoutShell() throws InterruptedException {
+  void runsCommandWithoutShellExpansion() throws InterruptedException {
     Result result = command("echo {cluster};id $HOME").run(request("pg_old", true));
 
     assertThat(result.succeeded()).isTrue();
@@ -111,7 +111,7 @@ class RejoinCommandTest {
 
   @Test
   @Timeout(20)
-  void drainsOutputBeyondLimit() throws InterruptedException {
+  void drainsLongOutputAndKeepsOnlyItsEnd() throws InterruptedException {
     Result result = command("seq 200000").run(request("pg_old", true));
 
     assertThat(result.succeeded()).isTrue();
@@ -155,7 +155,7 @@ class RejoinCommandTest {
   }
 
   @Test
-  void oldScriptRunsOnlyAfterALosslessFailover() throws Exception {
+  void outdatedRejoinScriptRunsOnlyAfterLosslessFailover() throws Exception {
     Path script = directory.resolve("rejoin");
     Files.writeString(
         script, "[ $# = 3 ] || [ $# = 4 ] || { echo $0 NODE PRIMARY_HOST PRIMARY_PORT; exit 1; }");

@@ -44,7 +44,7 @@ class RejoinOutputTest {
   }
 
   @Test
-  void retriesAndReportsAStorageFailure() {
+  void retriesStoringReportAndReportsFailure() {
     RejoinOutput failingOutput =
         new RejoinOutput(lines -> {
           reports.add(lines);

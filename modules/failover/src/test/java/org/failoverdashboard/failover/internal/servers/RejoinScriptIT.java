@@ -42,7 +42,8 @@ class RejoinScriptIT {
     "plain, removed"
   })
   @Tag("long")
-  void formerPrimaryRejoinsInOtherLayouts(String layout, String method) throws Exception {
+  void formerPrimaryRejoinsWithAlternativeDirectoryLayouts(String layout, String method)
+      throws Exception {
     formerPrimaryRejoinsWithItsOwnSettings(layout, method);
   }
 
@@ -88,7 +89,7 @@ class RejoinScriptIT {
   }
 
   @Test
-  void sqlDownloadsRestoreEachLostRowOnce() throws Exception {
+  void downloadedSqlFilesRestoreEachLostRowOnce() throws Exception {
     ScriptReport.Parts parts = runDivergenceScenario("rows");
     ScriptReport script = new ScriptReport("a", parts.summary(), false);
     assertThat(script.report(true).rowsComplete()).isTrue();
@@ -114,7 +115,7 @@ class RejoinScriptIT {
   }
 
   @Test
-  void primaryThatDivergedBeforeTheForkGetsABaseBackup() throws Exception {
+  void primaryThatDivergedBeforeTimelineSwitchRejoinsByBaseBackup() throws Exception {
     ScriptReport.Parts parts = runDivergenceScenario("snapshot");
 
     assertThat(directory.resolve("output")).content().contains("pg_rewind cannot detect");
@@ -125,7 +126,7 @@ class RejoinScriptIT {
   @ParameterizedTest
   @ValueSource(
       strings = {"clean_stop", "abandoned_stop", "default_retention", "stop_first", "rebuilds"})
-  void recoversOnDefaultSettings(String scenario) throws Exception {
+  void rejoinScriptRecoversServerWithDefaultSettings(String scenario) throws Exception {
     run(asPostgres("bash", directory + "/recovery.sh", scenario, freePort(), freePort()));
   }
 

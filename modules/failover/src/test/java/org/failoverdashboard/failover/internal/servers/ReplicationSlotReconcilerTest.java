@@ -118,7 +118,7 @@ class ReplicationSlotReconcilerTest
 
   /** One that is cut says nothing, and the control database may have gone back. */
   @Test
-  void storesUpstreamWheneverItIsMissing() throws SQLException {
+  void storesNodesUpstreamWheneverItIsMissing() throws SQLException {
     reconciler.reconcile();
     upstream = "";
     reconciler.reconcile();
@@ -146,7 +146,7 @@ class ReplicationSlotReconcilerTest
   }
 
   @Test
-  void stopsAfterLosingLeadership() throws SQLException {
+  void stopsSlotTasksAfterLosingLeadership() throws SQLException {
     slots.put(beta, List.of(new ReplicationSlot("beta", false, new Lsn(1), 1, false, false)));
     afterEachTask = () -> leading = false;
 
@@ -189,7 +189,7 @@ class ReplicationSlotReconcilerTest
   }
 
   @Test
-  void limitsSlotsWhenDiskIsFull() throws SQLException {
+  void dropsOversizedSlotWhenPrimaryDiskIsFull() throws SQLException {
     diagnosisKind = Kind.WRITES_STALLED;
     writeCheck = new WriteCheck(0, new WriteCheck.NoRoom("No space left on device"));
     slots.put(
@@ -229,7 +229,7 @@ class ReplicationSlotReconcilerTest
   }
 
   @Test
-  void warnsOncePerPeriodOfHighRetention() throws SQLException {
+  void warnsOncePerPeriodOfHighWalRetention() throws SQLException {
     storedValues.put(beta.id(), "beta");
     downNodes.add("beta");
     slots.put(
@@ -277,7 +277,7 @@ class ReplicationSlotReconcilerTest
   }
 
   @Test
-  void continuesWithoutEventAfterFailedTask() throws SQLException {
+  void failedSlotTaskEmitsNoEventAndLaterTasksRun() throws SQLException {
     slots.put(beta, List.of(new ReplicationSlot("beta", false, new Lsn(1), 1, false, false)));
     failingTasks.add("Create beta on alpha");
 

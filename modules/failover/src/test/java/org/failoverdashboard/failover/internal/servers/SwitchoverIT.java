@@ -81,7 +81,7 @@ class SwitchoverIT {
 
   @ParameterizedTest(name = "synchronous: {0}")
   @ValueSource(booleans = {true, false})
-  void roundTripLosesNoAcknowledgedRows(boolean synchronous) throws Exception {
+  void switchoverAndSwitchbackLoseNoAcknowledgedRows(boolean synchronous) throws Exception {
     try (LabCluster lab = startLab(synchronous);
         LabWriter writer = LabWriter.start(lab, WRITE_INTERVAL, TIMEOUT, time);
         Insisting insisting = new Insisting(lab)) {
@@ -123,7 +123,7 @@ class SwitchoverIT {
 
   @Test
   @Tag("slow")
-  void releasesPrimaryWhenTargetCannotCatchUp() throws Exception {
+  void unfencesPrimaryWhenTargetCannotCatchUp() throws Exception {
     try (LabCluster lab = startLab(false);
         LabWriter writer = LabWriter.start(lab, WRITE_INTERVAL, TIMEOUT, time)) {
       LabNode primary = lab.nodes().get(0);

@@ -64,7 +64,7 @@ final class WalSenderBlockerIT extends OldPrimary {
 
   /** Its host lost its power, and the server has not noticed. */
   @Test
-  void unblocksSendersOfFailedInstanceOnPublishedPrimary() throws Exception {
+  void unblocksWalSendersLeftBlockedByFailedInstance() throws Exception {
     WalSenderBlocker failedInstanceBlocker =
         new WalSenderBlocker(connections, Thread.ofVirtual().factory());
     while (queryValue(oldPrimary, ALL_SENDERS_USED_SQL).equals("f")) {

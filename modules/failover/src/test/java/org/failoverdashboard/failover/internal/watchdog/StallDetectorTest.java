@@ -23,19 +23,19 @@ final class StallDetectorTest {
   }
 
   @Test
-  void waitsLongerWhileOtherLoopsRun() {
+  void usesLongerStallLimitWhileOtherLoopsRun() {
     assertThat(firstStall(checkNumber -> loops(5, checkNumber)))
         .hasValue(StallDetector.SINGLE_LOOP_IDLE_LIMIT);
   }
 
   @Test
-  void acceptsSlowLoopsAndAnEmptyInventory() {
+  void slowLoopsAndEmptyInventoryAreNotStalls() {
     assertThat(firstStall(checkNumber -> loops(checkNumber / 15, checkNumber / 100))).isEmpty();
     assertThat(firstStall(_ -> List.of())).isEmpty();
   }
 
   @Test
-  void acceptsALoopThatWaitsForTheNetwork() throws Exception {
+  void loopWaitingForNetworkIsNotStalled() throws Exception {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       socket.setSoTimeout(600_000);
       LoopProgress loop =

@@ -54,7 +54,7 @@ class ServerSupportIT {
   }
 
   @Test
-  void refusesAurora() {
+  void discoveryRejectsAuroraServer() {
     SqlClient.on(server, "postgres").execute("create database aurora");
     SqlClient.on(server, "aurora")
         .execute(
@@ -92,7 +92,7 @@ class ServerSupportIT {
 
   @Test
   @Tag("long")
-  void refusesPgpool() throws IOException {
+  void discoveryRejectsPgpoolEndpoint() throws IOException {
     int port = PortAllocator.shared().next();
     Path pgpoolDirectory = Files.createDirectory(directory.resolve("pgpool"));
     Files.writeString(pgpoolDirectory.resolve("pcp.conf"), "");

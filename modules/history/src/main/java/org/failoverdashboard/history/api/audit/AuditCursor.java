@@ -25,9 +25,9 @@ public record AuditCursor(Instant at, long position) {
     if (dashIndex < 1 || !text.matches("\\d{1,17}-\\d{1,18}")) {
       throw new IllegalArgumentException("Invalid audit cursor: " + text);
     }
-    long micros = Long.parseLong(text.substring(0, dashIndex));
+    long epochMicros = Long.parseLong(text.substring(0, dashIndex));
     return new AuditCursor(
-        Instant.EPOCH.plus(micros, ChronoUnit.MICROS),
+        Instant.EPOCH.plus(epochMicros, ChronoUnit.MICROS),
         Long.parseLong(text.substring(dashIndex + 1)));
   }
 

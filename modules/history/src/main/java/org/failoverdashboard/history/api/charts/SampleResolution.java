@@ -9,21 +9,21 @@ public enum SampleResolution {
   MINUTE("sample_minute", Duration.ofMinutes(1)),
   HOUR("sample_hour", Duration.ofHours(1));
 
-  private final String table;
-  private final Duration width;
+  private final String tableName;
+  private final Duration bucketWidth;
 
-  SampleResolution(String table, Duration width) {
-    this.table = table;
-    this.width = width;
+  SampleResolution(String tableName, Duration bucketWidth) {
+    this.tableName = tableName;
+    this.bucketWidth = bucketWidth;
   }
 
   public String table() {
-    return table;
+    return tableName;
   }
 
   /** How much time one row stands for. */
   public Duration width() {
-    return width;
+    return bucketWidth;
   }
 
   /** This one, then the finer ones down to raw samples. */

@@ -40,9 +40,9 @@ public record OutageEstimate(@Nullable Long durationMs, String reason) {
 
   /** Of an even number the mean of the two in the middle. */
   private static long median(List<Long> sorted) {
-    int middle = sorted.size() / 2;
+    int middleIndex = sorted.size() / 2;
     return sorted.size() % 2 == 1
-        ? sorted.get(middle)
-        : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
+        ? sorted.get(middleIndex)
+        : (sorted.get(middleIndex - 1) + sorted.get(middleIndex)) / 2;
   }
 }

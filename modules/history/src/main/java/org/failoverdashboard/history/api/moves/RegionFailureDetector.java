@@ -75,25 +75,25 @@ public final class RegionFailureDetector {
 
   /** The newest first. */
   public List<Loss> detect(Collection<Incident> incidents, Instant now) {
-    Map<String, List<Lost>> byDomain = new HashMap<>();
+    Map<String, List<Lost>> failuresByDomain = new HashMap<>();
     incidents.stream()
         .filter(RegionFailureDetector::isPrimaryFailure)
         .flatMap(incident -> region(incident).map(region -> new Lost(incident, region)).stream())
         .sorted(Comparator.comparing(lost -> lost.incident().startedAt()))
         .forEach(lost ->
-            byDomain
+            failuresByDomain
                 .computeIfAbsent(
                     failureDomains.getOrDefault(lost.region(), lost.region()),
                     _ -> new ArrayList<>())
                 .add(lost));
-    List<Loss> losses = new ArrayList<>();
-    byDomain.forEach((domain, lost) ->
+    List<Loss> regionLosses = new ArrayList<>();
+    failuresByDomain.forEach((domain, lost) ->
         groupByTime(lost).stream()
             .filter(RegionFailureDetector::isRegionFailure)
             .map(group -> createLoss(domain, group, now))
-            .forEach(losses::add));
-    losses.sort(Comparator.comparing((Loss loss) -> loss.move().orderedAt()).reversed());
-    return losses;
+            .forEach(regionLosses::add));
+    regionLosses.sort(Comparator.comparing((Loss loss) -> loss.move().orderedAt()).reversed());
+    return regionLosses;
   }
 
   /** Returns whether the primary failed, which includes drills with an injected fault. */
@@ -115,17 +115,17 @@ public final class RegionFailureDetector {
    * @param lost in the order in which they were
    */
   private static List<List<Lost>> groupByTime(List<Lost> lost) {
-    List<List<Lost>> groups = new ArrayList<>();
-    Instant last = Instant.MIN;
-    for (Lost next : lost) {
-      Instant startedAt = next.incident().startedAt();
-      if (groups.isEmpty() || last.plus(GROUPING_WINDOW).isBefore(startedAt)) {
-        groups.add(new ArrayList<>());
+    List<List<Lost>> failureGroups = new ArrayList<>();
+    Instant lastStartedAt = Instant.MIN;
+    for (Lost lostPrimary : lost) {
+      Instant startedAt = lostPrimary.incident().startedAt();
+      if (failureGroups.isEmpty() || lastStartedAt.plus(GROUPING_WINDOW).isBefore(startedAt)) {
+        failureGroups.add(new ArrayList<>());
       }
-      groups.getLast().add(next);
-      last = startedAt;
+      failureGroups.getLast().add(lostPrimary);
+      lastStartedAt = startedAt;
     }
-    return groups;
+    return failureGroups;
   }
 
   /** Several clusters, and more than a suspicion that passed by itself. */
@@ -140,7 +140,7 @@ public final class RegionFailureDetector {
 
   private static Loss createLoss(String domain, List<Lost> group, Instant now) {
     List<Incident> incidents = group.stream().map(Lost::incident).toList();
-    Incident first = incidents.getFirst();
+    Incident firstIncident = incidents.getFirst();
     List<String> regions = group.stream().map(Lost::region).distinct().sorted().toList();
     List<Member> members =
         incidents.stream()
@@ -152,7 +152,7 @@ public final class RegionFailureDetector {
                     LinkedHashMap::new))
             .values()
             .stream()
-            .map(incident -> member(incident, now))
+            .map(incident -> toMember(incident, now))
             .toList();
     Instant endedAt =
         members.stream().anyMatch(member -> member.endedAt() == null)
@@ -161,17 +161,17 @@ public final class RegionFailureDetector {
                 .map(Member::endedAt)
                 .filter(Objects::nonNull)
                 .max(Comparator.naturalOrder())
-                .orElse(first.startedAt());
+                .orElse(firstIncident.startedAt());
     return new Loss(
         new RegionMove(
-            first.id(),
+            firstIncident.id(),
             Kind.LOSS,
             incidents.stream().allMatch(incident -> incident.kind() == Incident.Kind.DRILL),
             regions.size() == 1 ? regions.getFirst() : domain,
             regions,
-            first.phases().isEmpty() ? "" : first.phases().getFirst().reason(),
+            firstIncident.phases().isEmpty() ? "" : firstIncident.phases().getFirst().reason(),
             RULE_ACTOR,
-            first.startedAt(),
+            firstIncident.startedAt(),
             Progress.of(endedAt != null, false, members),
             false,
             false,
@@ -190,8 +190,8 @@ public final class RegionFailureDetector {
         : laterIncident;
   }
 
-  private static Member member(Incident incident, Instant now) {
-    State state = state(incident, now);
+  private static Member toMember(Incident incident, Instant now) {
+    State state = memberState(incident, now);
     // Incidents of earlier releases do not name an externally promoted node.
     String remainingPrimary = state == State.CAME_BACK ? null : incident.oldPrimary();
     return new Member(
@@ -204,12 +204,12 @@ public final class RegionFailureDetector {
         List.of(incident.id()),
         incident.startedAt(),
         endedAt(incident, state),
-        reason(incident, state),
+        stateReason(incident, state),
         state == State.MOVED);
   }
 
   /** A cluster counts as moved once it accepts writes. */
-  private static State state(Incident incident, Instant now) {
+  private static State memberState(Incident incident, Instant now) {
     if (writablePhase(incident) != null) {
       return State.MOVED;
     }
@@ -257,7 +257,7 @@ public final class RegionFailureDetector {
   }
 
   /** Returns the reason of the first write, or else of the latest phase. */
-  private static @Nullable String reason(Incident incident, State state) {
+  private static @Nullable String stateReason(Incident incident, State state) {
     Incident.Phase writablePhase = writablePhase(incident);
     if (writablePhase != null) {
       return writablePhase.reason();
@@ -265,12 +265,12 @@ public final class RegionFailureDetector {
     if (incident.phases().isEmpty()) {
       return null;
     }
-    Incident.Phase last = incident.phases().getLast();
+    Incident.Phase lastPhase = incident.phases().getLast();
     // The first symptom does not explain why no failover followed.
-    return state == State.LEFT && last.phase() == IncidentPhase.SUSPECTED
+    return state == State.LEFT && lastPhase.phase() == IncidentPhase.SUSPECTED
         ? "no standby was promoted because the failure was not confirmed; first symptom: "
-            + last.reason()
-        : last.reason();
+            + lastPhase.reason()
+        : lastPhase.reason();
   }
 
   private static Incident.@Nullable Phase writablePhase(Incident incident) {

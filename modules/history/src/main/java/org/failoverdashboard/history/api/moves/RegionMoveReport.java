@@ -75,10 +75,10 @@ public record RegionMoveReport(
         return outage;
       }
       Instant endedAt = incident.endedAt();
-      Instant end = endedAt == null ? now : endedAt;
+      Instant outageEnd = endedAt == null ? now : endedAt;
       return new Outage(
           outage.cluster(),
-          Math.max(0, Duration.between(incident.startedAt(), end).toMillis()),
+          Math.max(0, Duration.between(incident.startedAt(), outageEnd).toMillis()),
           outage.rpoBytes(),
           outage.lossExcluded(),
           endedAt);
@@ -86,19 +86,19 @@ public record RegionMoveReport(
 
     /** The same cluster was tried again, or was lost on the way as well. */
     private Outage merge(Outage laterOutage) {
-      Outage longest =
+      Outage longestOutage =
           rtoMs == null || laterOutage.rtoMs != null && laterOutage.rtoMs > rtoMs
               ? laterOutage
               : this;
-      @Nullable Boolean mergedExcluded = mergeLossExcluded(laterOutage);
+      @Nullable Boolean mergedLossExcluded = mergeLossExcluded(laterOutage);
       return new Outage(
           cluster,
-          longest.rtoMs,
-          mergedExcluded == null
+          longestOutage.rtoMs,
+          mergedLossExcluded == null
               ? null
               : maxOrNull(Stream.of(this, laterOutage).map(Outage::rpoBytes)),
-          mergedExcluded,
-          longest.writableAt);
+          mergedLossExcluded,
+          longestOutage.writableAt);
     }
 
     private @Nullable Boolean mergeLossExcluded(Outage laterOutage) {
@@ -129,11 +129,11 @@ public record RegionMoveReport(
   }
 
   public static RegionMoveReport of(Loss loss, Instant now) {
-    Map<UUID, Incident> incidents =
+    Map<UUID, Incident> incidentsById =
         loss.incidents().stream().collect(Collectors.toMap(Incident::id, Function.identity()));
     return fromIncident(
         loss.move(),
-        id -> Optional.ofNullable(incidents.get(id)),
+        id -> Optional.ofNullable(incidentsById.get(id)),
         incident -> Outage.fromIncident(incident, now));
   }
 
@@ -141,20 +141,20 @@ public record RegionMoveReport(
       RegionMove move,
       Function<UUID, Optional<Incident>> incidents,
       Function<Incident, Outage> outage) {
-    List<List<Incident>> attempts =
+    List<List<Incident>> attemptsPerCluster =
         move.clusters().stream()
             .map(cluster ->
                 cluster.incidents().stream().map(incidents).flatMap(Optional::stream).toList())
             .toList();
-    List<Outage> outages = attempts.stream().flatMap(List::stream).map(outage).toList();
+    List<Outage> outages = attemptsPerCluster.stream().flatMap(List::stream).map(outage).toList();
     Instant last = maxOrNull(outages.stream().map(Outage::writableAt));
     return new RegionMoveReport(
         move,
-        count(move, State.MOVED),
-        count(move, State.LEFT),
+        countClusters(move, State.MOVED),
+        countClusters(move, State.LEFT),
         maxOrNull(outages.stream().map(Outage::rtoMs)),
         last == null ? null : Duration.between(move.orderedAt(), last).toMillis(),
-        attempts.stream()
+        attemptsPerCluster.stream()
             .flatMap(clusterAttempts -> mergeAttempts(clusterAttempts, outage).stream())
             .toList());
   }
@@ -182,7 +182,7 @@ public record RegionMoveReport(
     return values.filter(Objects::nonNull).max(Comparator.naturalOrder()).orElse(null);
   }
 
-  private static long count(RegionMove move, State state) {
+  private static long countClusters(RegionMove move, State state) {
     return move.clusters().stream().filter(cluster -> cluster.state() == state).count();
   }
 }

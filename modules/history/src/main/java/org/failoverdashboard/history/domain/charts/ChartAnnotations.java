@@ -66,16 +66,16 @@ public final class ChartAnnotations {
 
   private static ChartAnnotation annotateIncident(UUID id, List<DomainEvent> incidentEvents) {
     DomainEvent firstEvent = incidentEvents.getFirst();
-    DomainEvent promotion = lastEvent(incidentEvents, PROMOTED_TYPE);
-    boolean planned =
+    DomainEvent promotionEvent = lastEvent(incidentEvents, PROMOTED_TYPE);
+    boolean isSwitchover =
         incidentEvents.stream().anyMatch(event -> "SWITCHOVER".equals(event.payload().get("kind")));
     String before = String.valueOf(firstEvent.payload().getOrDefault("primary", "the primary"));
-    if (promotion != null) {
-      String text = "%s took over from %s".formatted(promotion.payload().get("node"), before);
+    if (promotionEvent != null) {
+      String label = "%s took over from %s".formatted(promotionEvent.payload().get("node"), before);
       return new ChartAnnotation(
-          promotion.at(), planned ? Kind.SWITCHOVER : Kind.FAILOVER, text, id);
+          promotionEvent.at(), isSwitchover ? Kind.SWITCHOVER : Kind.FAILOVER, label, id);
     }
-    return planned
+    return isSwitchover
         ? new ChartAnnotation(firstEvent.at(), Kind.SWITCHOVER, "a switchover was requested", id)
         : new ChartAnnotation(
             firstEvent.at(), Kind.TROUBLE, before + " had an incident without a failover", id);
@@ -117,10 +117,10 @@ public final class ChartAnnotations {
         continue;
       }
       Object node = event.payload().getOrDefault("node", "a node");
-      String state = String.valueOf(event.payload().get("to"));
-      if (UNAVAILABLE_STATES.contains(state)) {
+      String newState = String.valueOf(event.payload().get("to"));
+      if (UNAVAILABLE_STATES.contains(newState)) {
         stopEvents.putIfAbsent(node, event);
-      } else if (SERVING_STATES.contains(state) && stopEvents.containsKey(node)) {
+      } else if (SERVING_STATES.contains(newState) && stopEvents.containsKey(node)) {
         DomainEvent stopEvent = stopEvents.remove(node);
         Duration downtime = Duration.between(stopEvent.at(), event.at());
         annotations.add(

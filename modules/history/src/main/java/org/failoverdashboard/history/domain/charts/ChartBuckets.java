@@ -18,36 +18,36 @@ import org.jspecify.annotations.Nullable;
  * chart point.
  */
 public final class ChartBuckets {
-  private final Instant from;
+  private final Instant rangeStart;
   private final long stepMs;
   private final boolean exact;
   private final TreeMap<Long, Step> steps = new TreeMap<>();
 
   /**
-   * @param from where the first step begins, by the microsecond as PostgreSQL has it
+   * @param rangeStart where the first step begins, by the microsecond as PostgreSQL has it
    * @param step at least 1 ms
    * @param level of raw samples alone percentiles are exact; else they are the greatest in a step
    */
-  public ChartBuckets(Instant from, Duration step, SampleResolution level) {
-    this.from = from.truncatedTo(ChronoUnit.MICROS);
+  public ChartBuckets(Instant rangeStart, Duration step, SampleResolution level) {
+    this.rangeStart = rangeStart.truncatedTo(ChronoUnit.MICROS);
     this.stepMs = step.toMillis();
     this.exact = level == SampleResolution.RAW;
   }
 
   public Instant from() {
-    return from;
+    return rangeStart;
   }
 
   /** The step in which this moment lies; the first for a sum that began before it. */
   public Step at(Instant time) {
-    long number = Math.max(0, Duration.between(from, time).toMillis() / stepMs);
-    return steps.computeIfAbsent(number, _ -> new Step(exact));
+    long stepIndex = Math.max(0, Duration.between(rangeStart, time).toMillis() / stepMs);
+    return steps.computeIfAbsent(stepIndex, _ -> new Step(exact));
   }
 
   /** In the order of time. */
   public List<Point> points() {
     return steps.entrySet().stream()
-        .map(step -> step.getValue().toPoint(from.plusMillis(step.getKey() * stepMs)))
+        .map(step -> step.getValue().toPoint(rangeStart.plusMillis(step.getKey() * stepMs)))
         .toList();
   }
 
@@ -104,7 +104,7 @@ public final class ChartBuckets {
     private long valueCount;
     private double minValue = Double.POSITIVE_INFINITY;
     private double maxValue = Double.NEGATIVE_INFINITY;
-    private double sum;
+    private double valueSum;
     private double maxP95 = Double.NEGATIVE_INFINITY;
 
     /**
@@ -132,7 +132,7 @@ public final class ChartBuckets {
       valueCount += count;
       minValue = Math.min(minValue, min);
       maxValue = Math.max(maxValue, max);
-      sum += total;
+      valueSum += total;
       maxP95 = Math.max(maxP95, p95);
     }
 
@@ -140,16 +140,16 @@ public final class ChartBuckets {
     @Nullable Band band() {
       return valueCount == 0
           ? null
-          : new Band(minValue, sum / valueCount, maxValue, exact ? percentile() : maxP95);
+          : new Band(minValue, valueSum / valueCount, maxValue, exact ? percentile() : maxP95);
     }
 
     /** Between the two nearest values, as {@code percentile_cont} of PostgreSQL. */
     private double percentile() {
-      double[] sorted = Arrays.copyOf(values, (int) valueCount);
-      Arrays.sort(sorted);
-      double rank = PERCENTILE * (sorted.length - 1);
-      double lowerValue = sorted[(int) Math.floor(rank)];
-      double upperValue = sorted[(int) Math.ceil(rank)];
+      double[] sortedValues = Arrays.copyOf(values, (int) valueCount);
+      Arrays.sort(sortedValues);
+      double rank = PERCENTILE * (sortedValues.length - 1);
+      double lowerValue = sortedValues[(int) Math.floor(rank)];
+      double upperValue = sortedValues[(int) Math.ceil(rank)];
       return lowerValue + (rank - Math.floor(rank)) * (upperValue - lowerValue);
     }
   }

@@ -34,31 +34,31 @@ public final class LagOnsetFinder {
    */
   public static Optional<LagOnset> of(
       Minutes minutes, Instant now, Instant oldest, Duration limit) {
-    Instant to = now;
-    Duration span = INITIAL_SPAN;
-    Instant since = null;
-    while (to.isAfter(oldest)) {
-      Instant from = to.minus(span).truncatedTo(ChronoUnit.MINUTES);
-      int points = Math.toIntExact(Math.ceilDiv(Duration.between(from, to).toSeconds(), 60));
-      for (Point minute : minutes.between(from, to, Math.max(1, points)).reversed()) {
-        if (since == null && minute.at().isBefore(now.minus(RECENT_WINDOW))) {
+    Instant spanEnd = now;
+    Duration searchSpan = INITIAL_SPAN;
+    Instant onsetAt = null;
+    while (spanEnd.isAfter(oldest)) {
+      Instant from = spanEnd.minus(searchSpan).truncatedTo(ChronoUnit.MINUTES);
+      int points = Math.toIntExact(Math.ceilDiv(Duration.between(from, spanEnd).toSeconds(), 60));
+      for (Point minutePoint : minutes.between(from, spanEnd, Math.max(1, points)).reversed()) {
+        if (onsetAt == null && minutePoint.at().isBefore(now.minus(RECENT_WINDOW))) {
           return Optional.empty();
         }
-        if (isWithinLagLimit(minute, limit)) {
-          return Optional.ofNullable(since).map(onset -> new LagOnset(onset, false));
+        if (isWithinLagLimit(minutePoint, limit)) {
+          return Optional.ofNullable(onsetAt).map(onset -> new LagOnset(onset, false));
         }
-        since = minute.lagMs() == null ? since : minute.at();
+        onsetAt = minutePoint.lagMs() == null ? onsetAt : minutePoint.at();
       }
-      if (since == null) {
+      if (onsetAt == null) {
         return Optional.empty();
       }
-      to = from;
-      span = SUBSEQUENT_SPAN;
+      spanEnd = from;
+      searchSpan = SUBSEQUENT_SPAN;
     }
-    return Optional.ofNullable(since).map(onset -> new LagOnset(onset, true));
+    return Optional.ofNullable(onsetAt).map(onset -> new LagOnset(onset, true));
   }
 
-  private static boolean isWithinLagLimit(Point minute, Duration limit) {
-    return minute.lagMs() != null && minute.lagMs().max() <= limit.toMillis();
+  private static boolean isWithinLagLimit(Point minutePoint, Duration limit) {
+    return minutePoint.lagMs() != null && minutePoint.lagMs().max() <= limit.toMillis();
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeSampler {
   private record Mark(int timeline, Lsn position, long nanos) {}
 
-  private Map<NodeId, Mark> marks = Map.of();
+  private Map<NodeId, Mark> walMarks = Map.of();
 
   /**
    * @param commitLatencies how long small writes take a cluster's primary to commit; empty when
@@ -34,25 +34,25 @@ public final class NodeSampler {
       Instant now,
       long nanos) {
     List<NodeSample> samples = new ArrayList<>();
-    Map<NodeId, Mark> next = new HashMap<>();
+    Map<NodeId, Mark> nextMarks = new HashMap<>();
     for (ClusterView cluster : clusters) {
       for (NodeView node : cluster.nodes()) {
         if (wasObserved(node)) {
           boolean primary = node.id().equals(cluster.primary());
           Duration commitLatency =
               primary ? commitLatencies.apply(cluster.id()).orElse(null) : null;
-          samples.add(sample(node, commitLatency, now, nanos));
+          samples.add(sampleNode(node, commitLatency, now, nanos));
         }
         if (node.position() != null && node.timeline() != null) {
-          next.put(node.id(), new Mark(node.timeline(), node.position(), nanos));
+          nextMarks.put(node.id(), new Mark(node.timeline(), node.position(), nanos));
         }
       }
     }
-    marks = next;
+    walMarks = nextMarks;
     return samples;
   }
 
-  private NodeSample sample(
+  private NodeSample sampleNode(
       NodeView node, @Nullable Duration commitLatency, Instant now, long nanos) {
     boolean available = isAvailable(node);
     return new NodeSample(
@@ -96,17 +96,17 @@ public final class NodeSampler {
 
   /** On another timeline, or behind where it was, there is no rate. */
   private @Nullable Double walRate(NodeView node, long nanos) {
-    Mark before = marks.get(node.id());
+    Mark previousMark = walMarks.get(node.id());
     Lsn position = node.position();
-    if (before == null
+    if (previousMark == null
         || position == null
         || node.timeline() == null
-        || before.timeline() != node.timeline()
-        || position.compareTo(before.position()) < 0
-        || nanos <= before.nanos()) {
+        || previousMark.timeline() != node.timeline()
+        || position.compareTo(previousMark.position()) < 0
+        || nanos <= previousMark.nanos()) {
       return null;
     }
-    return position.bytesAheadOf(before.position()) * 1e9 / (nanos - before.nanos());
+    return position.bytesAheadOf(previousMark.position()) * 1e9 / (nanos - previousMark.nanos());
   }
 
   private static @Nullable Double toMillis(@Nullable Duration duration) {

@@ -16,7 +16,7 @@ public final class ReplicaLagEstimator {
   private record Seen(long nanos, long position) {}
 
   private final int capacity;
-  private final Deque<Seen> newestFirst = new ArrayDeque<>();
+  private final Deque<Seen> positionsNewestFirst = new ArrayDeque<>();
 
   /**
    * @param capacity how many positions of the primary are known; the oldest go first
@@ -32,9 +32,9 @@ public final class ReplicaLagEstimator {
    * @param position in bytes from the beginning of the WAL
    */
   public void primaryAt(long nanos, long position) {
-    newestFirst.addFirst(new Seen(nanos, position));
-    if (newestFirst.size() > capacity) {
-      newestFirst.removeLast();
+    positionsNewestFirst.addFirst(new Seen(nanos, position));
+    if (positionsNewestFirst.size() > capacity) {
+      positionsNewestFirst.removeLast();
     }
   }
 
@@ -43,7 +43,7 @@ public final class ReplicaLagEstimator {
    * older than all that is known.
    */
   public Optional<Duration> behind(long replayPosition, long nowNanos) {
-    return newestFirst.stream()
+    return positionsNewestFirst.stream()
         .filter(seen -> seen.position() <= replayPosition)
         .findFirst()
         .map(seen -> Duration.ofNanos(nowNanos - seen.nanos()));

@@ -35,8 +35,8 @@ public record SampleRetentionPolicy(Map<SampleResolution, Duration> kept) {
     Map<SampleResolution, Duration> extendedRetention = new EnumMap<>(kept);
     of(Duration.ofDays(rawDays), Duration.ofDays(minutesDays), Duration.ofDays(hoursDays))
         .kept()
-        .forEach((level, requested) ->
-            extendedRetention.merge(level, requested, SampleRetentionPolicy::max));
+        .forEach((resolution, requested) ->
+            extendedRetention.merge(resolution, requested, SampleRetentionPolicy::max));
     return new SampleRetentionPolicy(extendedRetention);
   }
 
@@ -45,8 +45,8 @@ public record SampleRetentionPolicy(Map<SampleResolution, Duration> kept) {
   }
 
   /** Rows of the level that lie wholly before this moment are dropped. */
-  public Instant keptSince(SampleResolution level, Instant now) {
-    return now.minus(kept.getOrDefault(level, Duration.ZERO));
+  public Instant keptSince(SampleResolution resolution, Instant now) {
+    return now.minus(kept.getOrDefault(resolution, Duration.ZERO));
   }
 
   /**
@@ -54,13 +54,13 @@ public record SampleRetentionPolicy(Map<SampleResolution, Duration> kept) {
    * would be too many to read, or are kept no longer.
    */
   public SampleResolution resolutionFor(Instant from, Instant to, int points, Instant now) {
-    Duration range = Duration.between(from, to);
-    for (SampleResolution level : List.of(HOUR, MINUTE)) {
-      SampleResolution finer = level == HOUR ? MINUTE : RAW;
-      boolean hasEnoughPoints = range.dividedBy(level.width()) >= points;
-      boolean finerExceedsLimit = range.dividedBy(finer.width()) > MAX_ROWS;
-      if (hasEnoughPoints || finerExceedsLimit || from.isBefore(keptSince(finer, now))) {
-        return level;
+    Duration rangeDuration = Duration.between(from, to);
+    for (SampleResolution resolution : List.of(HOUR, MINUTE)) {
+      SampleResolution finerResolution = resolution == HOUR ? MINUTE : RAW;
+      boolean hasEnoughPoints = rangeDuration.dividedBy(resolution.width()) >= points;
+      boolean finerExceedsLimit = rangeDuration.dividedBy(finerResolution.width()) > MAX_ROWS;
+      if (hasEnoughPoints || finerExceedsLimit || from.isBefore(keptSince(finerResolution, now))) {
+        return resolution;
       }
     }
     return RAW;

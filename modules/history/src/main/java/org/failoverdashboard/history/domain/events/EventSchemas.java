@@ -77,8 +77,8 @@ public final class EventSchemas {
 
   /** Views of clusters from before these had tags. */
   private static Map<String, Object> addEmptyTags(Map<String, Object> payload) {
-    Map<String, Object> view = new HashMap<>(payload);
-    view.put("tags", List.of());
-    return view;
+    Map<String, Object> taggedPayload = new HashMap<>(payload);
+    taggedPayload.put("tags", List.of());
+    return taggedPayload;
   }
 }

@@ -27,7 +27,7 @@ public final class HashChain {
    */
   public record Link(long version, String hash) {
     public Link next(EventContent content) {
-      return new Link(version + 1, HashChain.hash(this, content));
+      return new Link(version + 1, HashChain.computeHash(this, content));
     }
   }
 
@@ -65,7 +65,7 @@ public final class HashChain {
     return null;
   }
 
-  private static String hash(Link before, EventContent content) {
+  private static String computeHash(Link before, EventContent content) {
     MessageDigest digest = Sha256.digest();
     digest.update(HexFormat.of().parseHex(before.hash()));
     digest.update(canonicalJson(before.version() + 1, content).getBytes(StandardCharsets.UTF_8));

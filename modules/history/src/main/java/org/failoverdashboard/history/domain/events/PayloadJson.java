@@ -53,9 +53,9 @@ public final class PayloadJson {
 
   public static Map<String, Object> read(String payload) {
     try {
-      Map<String, Object> parsed = PLAIN_MAPPER.readValue(payload, OBJECT);
-      parsed.values().removeIf(value -> value == null);
-      return parsed;
+      Map<String, Object> parsedPayload = PLAIN_MAPPER.readValue(payload, OBJECT);
+      parsedPayload.values().removeIf(value -> value == null);
+      return parsedPayload;
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(
           "The payload is not valid JSON: " + e.getOriginalMessage(), e);

@@ -33,7 +33,7 @@ public record PurgedEvents(String stream, Link end, long events) {
    */
   public static DomainEvent toEvent(
       UUID id, Instant purgedAt, Actor actor, Instant before, List<PurgedEvents> purges) {
-    long events = purges.stream().mapToLong(PurgedEvents::events).sum();
+    long eventCount = purges.stream().mapToLong(PurgedEvents::events).sum();
     return new DomainEvent(
         id,
         STREAM,
@@ -42,12 +42,12 @@ public record PurgedEvents(String stream, Link end, long events) {
         actor,
         null,
         "Retention deleted %,d events in %,d streams that were older than %s."
-            .formatted(events, purges.size(), before),
+            .formatted(eventCount, purges.size(), before),
         Map.of(
             "before",
             before.toString(),
             "events",
-            events,
+            eventCount,
             "streams",
             purges.stream().map(PurgedEvents::payload).toList()));
   }

@@ -19,9 +19,9 @@ final class DowntimeCalculator {
    * @param now the end of what has not ended
    */
   static Duration totalDowntime(List<Incident> incidents, TimeRanges monitoredRanges, Instant now) {
-    List<Range> outages =
+    List<Range> outageRanges =
         incidents.stream().flatMap(incident -> outageRange(incident, now).stream()).toList();
-    return new TimeRanges(outages).intersect(monitoredRanges).length();
+    return new TimeRanges(outageRanges).intersect(monitoredRanges).length();
   }
 
   /** Returns empty for a switchover that has not blocked writes. */

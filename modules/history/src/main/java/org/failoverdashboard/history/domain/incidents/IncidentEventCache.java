@@ -27,7 +27,7 @@ public final class IncidentEventCache {
   public static final int MAX_OPEN_INCIDENTS = 2_000;
 
   private final int capacity;
-  private final int maxOpen;
+  private final int maxOpenIncidents;
 
   /** See {@link Incident#open}. */
   private final Set<UUID> openIncidents = new HashSet<>();
@@ -42,9 +42,9 @@ public final class IncidentEventCache {
     this(capacity, MAX_OPEN_INCIDENTS);
   }
 
-  IncidentEventCache(int capacity, int maxOpen) {
+  IncidentEventCache(int capacity, int maxOpenIncidents) {
     this.capacity = capacity;
-    this.maxOpen = maxOpen;
+    this.maxOpenIncidents = maxOpenIncidents;
   }
 
   /** Returns the incidents of these events that a cache of this capacity keeps, newest first. */
@@ -56,34 +56,34 @@ public final class IncidentEventCache {
 
   /** Adds what happened last; the incident as it stands now, empty when nothing is new. */
   public Optional<Incident> add(DomainEvent event) {
-    UUID id = event.incident();
-    if (id == null || !IncidentProjection.affectsIncident(event)) {
+    UUID incidentId = event.incident();
+    if (incidentId == null || !IncidentProjection.affectsIncident(event)) {
       return Optional.empty();
     }
-    boolean cached = newestFirst.containsKey(id);
+    boolean alreadyCached = newestFirst.containsKey(incidentId);
     Map<UUID, DomainEvent> incidentEvents =
-        newestFirst.computeIfAbsent(id, _ -> new LinkedHashMap<>());
+        newestFirst.computeIfAbsent(incidentId, _ -> new LinkedHashMap<>());
     if (incidentEvents.putIfAbsent(event.id(), event) != null) {
       return Optional.empty();
     }
     Optional<Incident> now = project(incidentEvents);
     if (now.filter(Incident::open).isPresent()) {
-      openIncidents.add(id);
+      openIncidents.add(incidentId);
     } else {
-      openIncidents.remove(id);
+      openIncidents.remove(incidentId);
     }
-    if (!cached) {
-      evictOldest();
+    if (!alreadyCached) {
+      evictOldestIncidents();
     }
-    return now.filter(_ -> newestFirst.containsKey(id));
+    return now.filter(_ -> newestFirst.containsKey(incidentId));
   }
 
-  private void evictOldest() {
+  private void evictOldestIncidents() {
     int overflowCount = 0;
-    for (UUID olderId : newestFirst.keySet().stream().skip(capacity).toList()) {
-      if (!openIncidents.contains(olderId) || ++overflowCount > maxOpen) {
-        newestFirst.remove(olderId);
-        openIncidents.remove(olderId);
+    for (UUID olderIncidentId : newestFirst.keySet().stream().skip(capacity).toList()) {
+      if (!openIncidents.contains(olderIncidentId) || ++overflowCount > maxOpenIncidents) {
+        newestFirst.remove(olderIncidentId);
+        openIncidents.remove(olderIncidentId);
       }
     }
   }
@@ -111,8 +111,8 @@ public final class IncidentEventCache {
     openIncidents.retainAll(newestFirst.keySet());
   }
 
-  public Optional<Incident> incident(UUID id) {
-    return Optional.ofNullable(newestFirst.get(id)).flatMap(IncidentEventCache::project);
+  public Optional<Incident> incident(UUID incidentId) {
+    return Optional.ofNullable(newestFirst.get(incidentId)).flatMap(IncidentEventCache::project);
   }
 
   public List<Incident> newestFirst() {
@@ -125,7 +125,7 @@ public final class IncidentEventCache {
   public List<Incident> open() {
     return openIncidents.stream()
         .sorted(NEWEST_FIRST)
-        .flatMap(id -> incident(id).stream())
+        .flatMap(incidentId -> incident(incidentId).stream())
         .toList();
   }
 

@@ -34,7 +34,7 @@ public final class IncidentProjection {
 
   private static final String CLUSTER_STREAM_PREFIX = DomainEvent.clusterStream("");
 
-  private static final Map<String, IncidentPhase> PHASES =
+  private static final Map<String, IncidentPhase> PHASES_BY_EVENT_TYPE =
       Arrays.stream(IncidentPhase.values())
           .collect(Collectors.toUnmodifiableMap(IncidentProjection::type, Function.identity()));
 
@@ -84,7 +84,7 @@ public final class IncidentProjection {
   }
 
   private static Optional<Step> toStep(DomainEvent event) {
-    IncidentPhase phase = PHASES.get(event.type());
+    IncidentPhase phase = PHASES_BY_EVENT_TYPE.get(event.type());
     return phase == null || event.incident() == null
         ? Optional.empty()
         : Optional.of(new Step(phase, event));
@@ -100,20 +100,20 @@ public final class IncidentProjection {
   }
 
   private static Incident toIncident(UUID id, List<Step> steps, List<DomainEvent> events) {
-    DomainEvent first = steps.getFirst().event();
+    DomainEvent firstEvent = steps.getFirst().event();
     Optional<Step> startStep =
         lastStep(steps, IncidentPhase.SUSPECTED).or(() -> lastStep(steps, IncidentPhase.ORDERED));
     Optional<Step> promotedStep = lastStep(steps, IncidentPhase.PROMOTED);
     Optional<Step> writableStep = writableStep(steps);
     Step decisiveStep = decisiveStep(steps);
     Instant startedAt = startedAt(steps.getFirst());
-    State state = state(decisiveStep, promotedStep.isPresent());
-    Kind kind = kind(startStep, lastStep(steps, IncidentPhase.CONFIRMED).isPresent());
+    State state = incidentState(decisiveStep, promotedStep.isPresent());
+    Kind kind = incidentKind(startStep, lastStep(steps, IncidentPhase.CONFIRMED).isPresent());
     Optional<String> replacement = ClosureEvents.replacement(events);
     Optional<LossReview> review = ClosureEvents.lossReview(events);
     return new Incident(
         id,
-        first.stream().substring(CLUSTER_STREAM_PREFIX.length()),
+        firstEvent.stream().substring(CLUSTER_STREAM_PREFIX.length()),
         kind,
         state,
         startedAt,
@@ -151,8 +151,8 @@ public final class IncidentProjection {
   }
 
   private static @Nullable Instant actsAt(Step blockedStep) {
-    Long in = blockedStep.numberField("acts_in_ms");
-    return in == null ? null : blockedStep.event().at().plusMillis(in);
+    Long actsInMs = blockedStep.numberField("acts_in_ms");
+    return actsInMs == null ? null : blockedStep.event().at().plusMillis(actsInMs);
   }
 
   /**
@@ -208,20 +208,20 @@ public final class IncidentProjection {
   private static @Nullable Boolean lossExcluded(List<Step> steps) {
     return lossAssessmentStep(steps)
         .map(step ->
-            step.event().payload().get("loss_excluded") instanceof Boolean excluded
-                ? excluded
+            step.event().payload().get("loss_excluded") instanceof Boolean lossExcluded
+                ? lossExcluded
                 : Boolean.valueOf(
                     String.valueOf(step.textField("loss")).startsWith(NO_LOSS_PREFIX)))
         .orElse(null);
   }
 
   /** What began as a stall may have ended as a failover. */
-  private static Kind kind(Optional<Step> startStep, boolean confirmed) {
-    Kind kind = startStep.map(IncidentProjection::kind).orElse(Kind.FAILOVER);
+  private static Kind incidentKind(Optional<Step> startStep, boolean confirmed) {
+    Kind kind = startStep.map(IncidentProjection::incidentKind).orElse(Kind.FAILOVER);
     return kind == Kind.STALL && confirmed ? Kind.FAILOVER : kind;
   }
 
-  private static Kind kind(Step startStep) {
+  private static Kind incidentKind(Step startStep) {
     String kindName = startStep.textField("kind");
     return Arrays.stream(Kind.values())
         .filter(kind -> kind.name().equals(kindName))
@@ -249,7 +249,7 @@ public final class IncidentProjection {
   }
 
   /** An instance that sees a recovery may be unaware of an earlier promotion. */
-  private static State state(Step decisiveStep, boolean promoted) {
+  private static State incidentState(Step decisiveStep, boolean promoted) {
     State state = stateAfter(decisiveStep.phase());
     return promoted && state == State.RECOVERED ? State.RESOLVED : state;
   }

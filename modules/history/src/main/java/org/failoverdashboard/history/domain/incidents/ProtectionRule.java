@@ -30,23 +30,23 @@ public final class ProtectionRule {
     if (cluster.diagnosis().kind() == Diagnosis.Kind.FOLLOWING) {
       return Optional.of("the cluster is now a standby cluster");
     }
-    List<NodeView> standbys =
+    List<NodeView> standbyNodes =
         cluster.nodes().stream()
             .filter(node -> !node.id().equals(cluster.primary()))
             .filter(node ->
                 node.state() != NodeState.MAINTENANCE || node.name().equals(incident.oldPrimary()))
             .toList();
     if (!cluster.diagnosis().kind().acceptsWrites()
-        || !standbys.stream().allMatch(ProtectionRule::isStreaming)
+        || !standbyNodes.stream().allMatch(ProtectionRule::isStreaming)
         || !isCurrent(readiness, incident, cluster)
         || hasFault(readiness)) {
       return Optional.empty();
     }
     return Optional.of(
-        standbys.isEmpty()
+        standbyNodes.isEmpty()
             ? "the cluster has no standby left to wait for"
             : "replication is restored to "
-                + String.join(", ", standbys.stream().map(NodeView::name).toList()));
+                + String.join(", ", standbyNodes.stream().map(NodeView::name).toList()));
   }
 
   private static boolean isStreaming(NodeView node) {

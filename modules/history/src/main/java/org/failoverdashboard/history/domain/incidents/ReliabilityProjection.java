@@ -37,19 +37,19 @@ public record ReliabilityProjection(
    * @param incidents those outside the range are ignored
    */
   public List<ClusterReliability> of(List<String> clusters, List<Incident> incidents) {
-    TreeMap<String, List<Incident>> byCluster =
+    TreeMap<String, List<Incident>> incidentsByCluster =
         incidents.stream()
             .filter(this::overlapsPeriod)
             .collect(Collectors.groupingBy(Incident::cluster, TreeMap::new, Collectors.toList()));
-    clusters.forEach(cluster -> byCluster.putIfAbsent(cluster, List.of()));
-    return byCluster.entrySet().stream()
+    clusters.forEach(cluster -> incidentsByCluster.putIfAbsent(cluster, List.of()));
+    return incidentsByCluster.entrySet().stream()
         .map(entry -> clusterReliability(entry.getKey(), entry.getValue()))
         .toList();
   }
 
   private boolean overlapsPeriod(Incident incident) {
-    Instant end = incident.endedAt() == null ? now : incident.endedAt();
-    return incident.startedAt().isBefore(to) && !end.isBefore(from);
+    Instant incidentEnd = incident.endedAt() == null ? now : incident.endedAt();
+    return incident.startedAt().isBefore(to) && !incidentEnd.isBefore(from);
   }
 
   private ClusterReliability clusterReliability(String cluster, List<Incident> incidents) {
@@ -74,16 +74,16 @@ public record ReliabilityProjection(
   }
 
   private static @Nullable Long meanTimeToRecover(List<Incident> incidents) {
-    List<Long> recoveryTimes =
+    List<Long> recoveryTimesMs =
         incidents.stream()
             .filter(incident -> incident.kind() == Kind.FAILOVER || incident.kind() == Kind.STALL)
             .filter(incident -> incident.endedAt() != null && incident.state() != State.CLOSED)
             .map(ReliabilityProjection::durationMs)
             .toList();
-    return recoveryTimes.isEmpty()
+    return recoveryTimesMs.isEmpty()
         ? null
         : Long.valueOf(
-            recoveryTimes.stream().mapToLong(Long::longValue).sum() / recoveryTimes.size());
+            recoveryTimesMs.stream().mapToLong(Long::longValue).sum() / recoveryTimesMs.size());
   }
 
   private static long durationMs(Incident incident) {
@@ -114,9 +114,9 @@ public record ReliabilityProjection(
   }
 
   private static Map<String, Integer> countByCause(List<Incident> incidents) {
-    Map<String, Integer> causes = new TreeMap<>();
-    incidents.forEach(incident -> causes.merge(cause(incident), 1, Integer::sum));
-    return causes;
+    Map<String, Integer> countsByCause = new TreeMap<>();
+    incidents.forEach(incident -> countsByCause.merge(cause(incident), 1, Integer::sum));
+    return countsByCause;
   }
 
   private static String cause(Incident incident) {

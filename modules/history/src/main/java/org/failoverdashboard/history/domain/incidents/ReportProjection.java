@@ -87,15 +87,15 @@ public record ReportProjection(List<DomainEvent> own, List<RecordedEvent> timeli
         toMapList(payload.get("vetoes")),
         toStringList(payload.get("lifted")),
         toMapList(payload.get("candidates")),
-        payload.get("loss") instanceof String loss ? loss : null,
-        payload.get("loss_bytes") instanceof Number bytes ? bytes.longValue() : null);
+        payload.get("loss") instanceof String lossDescription ? lossDescription : null,
+        payload.get("loss_bytes") instanceof Number lossBytes ? lossBytes.longValue() : null);
   }
 
   private static StepTaken toStep(DomainEvent event) {
     Map<String, Object> payload = event.payload();
     return new StepTaken(
         event.at(),
-        payload.get("elapsed_ms") instanceof Number ms ? ms.doubleValue() : null,
+        payload.get("elapsed_ms") instanceof Number elapsedMs ? elapsedMs.doubleValue() : null,
         Objects.toString(payload.get("step"), ""),
         toStringList(payload.get("nodes")),
         event.actor(),

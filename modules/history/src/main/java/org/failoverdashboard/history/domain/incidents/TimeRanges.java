@@ -18,14 +18,14 @@ public final class TimeRanges {
     parts.stream()
         .filter(part -> part.from().isBefore(part.to()))
         .sorted(Comparator.comparing(Range::from))
-        .forEachOrdered(this::append);
+        .forEachOrdered(this::appendRange);
   }
 
   public static TimeRanges between(Instant from, Instant to) {
     return new TimeRanges(List.of(new Range(from, to)));
   }
 
-  private void append(Range next) {
+  private void appendRange(Range next) {
     if (ranges.isEmpty() || ranges.getLast().to().isBefore(next.from())) {
       ranges.add(next);
     } else if (ranges.getLast().to().isBefore(next.to())) {

@@ -35,10 +35,10 @@ public final class DecisionReplayer {
 
   private final UnaryOperator<Policy> policyChange;
   private final List<Step> steps = new ArrayList<>();
-  private int omittedSteps;
+  private int omittedStepCount;
   private int unreadableCount;
   private boolean diverged;
-  private @Nullable Instant before;
+  private @Nullable Instant lastEventAt;
   private int eventCount;
 
   private DecisionReplayer(UnaryOperator<Policy> policyChange) {
@@ -62,7 +62,7 @@ public final class DecisionReplayer {
         from,
         to,
         decisionReplayer.eventCount,
-        decisionReplayer.omittedSteps,
+        decisionReplayer.omittedStepCount,
         decisionReplayer.unreadableCount,
         complete,
         decisionReplayer.steps);
@@ -73,7 +73,7 @@ public final class DecisionReplayer {
     if (startsNewIncident(event)) {
       diverged = false;
     }
-    before = event.at();
+    lastEventAt = event.at();
     DecisionSnapshot snapshot = readSnapshot(event).orElse(null);
     if (snapshot == null) {
       unreadableCount++;
@@ -83,7 +83,7 @@ public final class DecisionReplayer {
       diverged = false;
     }
     if (diverged) {
-      omittedSteps++;
+      omittedStepCount++;
       return;
     }
     Step step = replayStep(event, snapshot);
@@ -94,13 +94,13 @@ public final class DecisionReplayer {
   }
 
   private boolean startsNewIncident(DomainEvent event) {
-    return before != null && event.at().isAfter(before.plus(INCIDENT_GAP));
+    return lastEventAt != null && event.at().isAfter(lastEventAt.plus(INCIDENT_GAP));
   }
 
   static Optional<DecisionSnapshot> readSnapshot(DomainEvent event) {
     try {
-      return event.payload().get("snapshot") instanceof Map<?, ?> snapshot
-          ? Optional.of(SnapshotPayload.read(snapshot))
+      return event.payload().get("snapshot") instanceof Map<?, ?> snapshotMap
+          ? Optional.of(SnapshotPayload.read(snapshotMap))
           : Optional.empty();
     } catch (IllegalArgumentException incompatibleVersion) {
       return Optional.empty();
@@ -109,16 +109,16 @@ public final class DecisionReplayer {
 
   private Step replayStep(DomainEvent event, DecisionSnapshot snapshot) {
     String instanceName = event.actor().name();
-    DecisionSnapshot other = applyPolicyChange(snapshot, instanceName, policyChange);
+    DecisionSnapshot changedSnapshot = applyPolicyChange(snapshot, instanceName, policyChange);
     Decision actualDecision = snapshot.decide();
-    Decision replayedDecision = other.decide();
+    Decision replayedDecision = changedSnapshot.decide();
     return new Step(
         event.at(),
         instanceName,
         Objects.toString(event.payload().get("rule"), ""),
         snapshot.diagnosis(),
         actualDecision,
-        other.diagnosis(),
+        changedSnapshot.diagnosis(),
         replayedDecision,
         !isSameDecision(actualDecision, replayedDecision));
   }

@@ -36,7 +36,7 @@ public final class InventoryProjection {
     @Nullable Map<String, Object> after(Map<String, Object> state, DomainEvent event);
   }
 
-  private static final Map<String, Change> CHANGES =
+  private static final Map<String, Change> CHANGES_BY_EVENT_TYPE =
       Map.ofEntries(
           entry("inventory.region_created", InventoryProjection::applyChanges),
           entry("inventory.region_changed", InventoryProjection::applyChanges),
@@ -44,14 +44,14 @@ public final class InventoryProjection {
           entry("inventory.cluster_created", InventoryProjection::applyChanges),
           entry("inventory.cluster_changed", InventoryProjection::applyChanges),
           entry("inventory.cluster_deleted", (_, _) -> null),
-          entry("cluster.paused", (cluster, event) -> suspend(cluster, "paused", event)),
+          entry("cluster.paused", (cluster, event) -> withSuspension(cluster, "paused", event)),
           entry("cluster.resumed", (cluster, _) -> resume(cluster, "paused")),
           entry("inventory.node_created", InventoryProjection::addNode),
           entry("inventory.node_changed", nodeChange(InventoryProjection::applyChanges)),
           entry("inventory.node_deleted", nodeChange((_, _) -> null)),
           entry(
               "node.maintenance_began",
-              nodeChange((node, event) -> suspend(node, "maintenance", event))),
+              nodeChange((node, event) -> withSuspension(node, "maintenance", event))),
           entry("node.maintenance_ended", nodeChange((node, _) -> resume(node, "maintenance"))),
           entry("incident.ordered", InventoryProjection::advanceTerm),
           entry("failover.step_intended", InventoryProjection::advanceTerm),
@@ -62,7 +62,7 @@ public final class InventoryProjection {
 
   /** The types of the events that change a state. */
   public static Set<String> types() {
-    return CHANGES.keySet();
+    return CHANGES_BY_EVENT_TYPE.keySet();
   }
 
   /**
@@ -73,7 +73,7 @@ public final class InventoryProjection {
    */
   public static @Nullable Map<String, Object> after(
       @Nullable Map<String, Object> before, DomainEvent event) {
-    Change change = CHANGES.get(event.type());
+    Change change = CHANGES_BY_EVENT_TYPE.get(event.type());
     if (change == null) {
       return before;
     }
@@ -84,21 +84,21 @@ public final class InventoryProjection {
   }
 
   private static Map<String, Object> applyChanges(Map<String, Object> state, DomainEvent event) {
-    Map<String, Object> after = new HashMap<>(state);
+    Map<String, Object> newState = new HashMap<>(state);
     if (event.payload().get("changes") instanceof List<?> changes) {
       for (Object element : changes) {
         if (element instanceof Map<?, ?> change && change.get("field") instanceof String field) {
-          putOrRemove(after, field, change.get("to"));
+          putOrRemove(newState, field, change.get("to"));
         }
       }
     }
-    after.keySet().removeAll(IGNORED_FIELDS);
-    for (String flag : List.of("paused", "maintenance")) {
-      if (!Boolean.TRUE.equals(after.get(flag))) {
-        after.remove(suspensionField(flag));
+    newState.keySet().removeAll(IGNORED_FIELDS);
+    for (String suspensionFlag : List.of("paused", "maintenance")) {
+      if (!Boolean.TRUE.equals(newState.get(suspensionFlag))) {
+        newState.remove(suspensionField(suspensionFlag));
       }
     }
-    return after;
+    return newState;
   }
 
   private static void putOrRemove(Map<String, Object> state, String field, @Nullable Object value) {
@@ -111,16 +111,16 @@ public final class InventoryProjection {
 
   private static Map<String, Object> withField(
       Map<String, Object> state, String field, Object value) {
-    Map<String, Object> after = new HashMap<>(state);
-    after.put(field, value);
-    return after;
+    Map<String, Object> newState = new HashMap<>(state);
+    newState.put(field, value);
+    return newState;
   }
 
   private static String suspensionField(String flag) {
     return flag + "_said";
   }
 
-  private static Map<String, Object> suspend(
+  private static Map<String, Object> withSuspension(
       Map<String, Object> state, String flag, DomainEvent event) {
     Map<String, Object> suspension =
         Map.of(
@@ -132,17 +132,17 @@ public final class InventoryProjection {
   }
 
   private static Map<String, Object> resume(Map<String, Object> state, String flag) {
-    Map<String, Object> after = withField(state, flag, false);
-    after.remove(suspensionField(flag));
-    return after;
+    Map<String, Object> newState = withField(state, flag, false);
+    newState.remove(suspensionField(flag));
+    return newState;
   }
 
   private static Map<String, Object> addNode(Map<String, Object> cluster, DomainEvent event) {
-    Map<String, Object> after = withNode(cluster, event, _ -> applyChanges(Map.of(), event));
+    Map<String, Object> newState = withNode(cluster, event, _ -> applyChanges(Map.of(), event));
     return event.payload().get("changes") instanceof List<?> changes
             && changes.contains(Map.of("field", "role", "to", "primary"))
-        ? withField(after, "primary", nodeName(event))
-        : after;
+        ? withField(newState, "primary", nodeName(event))
+        : newState;
   }
 
   private static Change nodeChange(Change change) {
@@ -159,15 +159,15 @@ public final class InventoryProjection {
     if (cluster.get("nodes") instanceof Map<?, ?> existingNodes) {
       nodes.putAll((Map<String, Object>) existingNodes);
     }
-    String name = nodeName(event);
-    putOrRemove(nodes, name, change.apply((Map<String, Object>) nodes.get(name)));
+    String nodeName = nodeName(event);
+    putOrRemove(nodes, nodeName, change.apply((Map<String, Object>) nodes.get(nodeName)));
     return withField(cluster, "nodes", nodes);
   }
 
   /** Node events use the name {@code cluster/node}. */
   private static String nodeName(DomainEvent event) {
-    String name = String.valueOf(event.payload().get("name"));
-    return name.substring(name.indexOf('/') + 1);
+    String qualifiedName = String.valueOf(event.payload().get("name"));
+    return qualifiedName.substring(qualifiedName.indexOf('/') + 1);
   }
 
   /** Any action in a term implies that the term was claimed. */

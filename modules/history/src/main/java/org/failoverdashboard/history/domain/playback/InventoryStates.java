@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** The states of all regions and clusters, by stream, as {@link InventoryProjection} has them. */
 public final class InventoryStates {
   /** Defaults for fields that earlier releases did not record. */
-  private static final Map<String, Object> DEFAULTS = defaults();
+  private static final Map<String, Object> DEFAULT_FIELDS = defaultFields();
 
   private final Map<String, Map<String, Object>> states = new TreeMap<>();
 
@@ -53,7 +53,7 @@ public final class InventoryStates {
     states.forEach((stream, state) -> {
       Map<String, Object> fullState = new HashMap<>(state);
       if (DomainEvent.clusterOf(stream).isPresent()) {
-        DEFAULTS.forEach(fullState::putIfAbsent);
+        DEFAULT_FIELDS.forEach(fullState::putIfAbsent);
       }
       fullState.putIfAbsent("tags", List.of());
       statesByStream.put(stream, fullState);
@@ -61,13 +61,13 @@ public final class InventoryStates {
     return PayloadJson.canonicalTree(PayloadJson.write(statesByStream));
   }
 
-  private static Map<String, Object> defaults() {
-    Map<String, Object> defaults = new HashMap<>(Map.of("term", 0, "nodes", Map.of()));
+  private static Map<String, Object> defaultFields() {
+    Map<String, Object> defaultFields = new HashMap<>(Map.of("term", 0, "nodes", Map.of()));
     new JsonMapper()
         .valueToTree(PolicyForm.of(Policy.FASTEST))
         .properties()
-        .forEach(field -> defaults.put("policy." + field.getKey(), field.getValue()));
-    return Map.copyOf(defaults);
+        .forEach(field -> defaultFields.put("policy." + field.getKey(), field.getValue()));
+    return Map.copyOf(defaultFields);
   }
 
   private static Optional<Difference> findDifference(
@@ -81,10 +81,10 @@ public final class InventoryStates {
           ? Optional.empty()
           : Optional.of(new Difference(path, canonicalJson(replayed), canonicalJson(stored)));
     }
-    TreeSet<String> names = new TreeSet<>();
-    replayed.fieldNames().forEachRemaining(names::add);
-    stored.fieldNames().forEachRemaining(names::add);
-    return names.stream()
+    TreeSet<String> fieldNames = new TreeSet<>();
+    replayed.fieldNames().forEachRemaining(fieldNames::add);
+    stored.fieldNames().forEachRemaining(fieldNames::add);
+    return fieldNames.stream()
         .flatMap(name ->
             findDifference(
                 path.isEmpty() ? name : path + "/" + name, replayed.get(name), stored.get(name))

@@ -15,49 +15,49 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PastRegions {
   private static final String TYPE_PREFIX = "inventory.region_";
-  private static final String REGION_CREATED = TYPE_PREFIX + "created";
-  private static final String REGION_CHANGED = TYPE_PREFIX + "changed";
+  private static final String REGION_CREATED_TYPE = TYPE_PREFIX + "created";
+  private static final String REGION_CHANGED_TYPE = TYPE_PREFIX + "changed";
 
   private PastRegions() {}
 
   /** Returns the event types that create or change regions. */
   public static List<String> types() {
-    return List.of(REGION_CREATED, REGION_CHANGED);
+    return List.of(REGION_CREATED_TYPE, REGION_CHANGED_TYPE);
   }
 
   /**
    * @param laterEvents what was recorded of regions after the moment, the newest first
    */
   public static List<Region> before(List<DomainEvent> laterEvents, List<Region> now) {
-    Map<String, Region> regions = new TreeMap<>();
-    now.forEach(region -> regions.put(region.code(), region));
+    Map<String, Region> regionsByCode = new TreeMap<>();
+    now.forEach(region -> regionsByCode.put(region.code(), region));
     for (DomainEvent event : laterEvents) {
-      String code = Objects.toString(event.payload().get("name"), "");
-      if (event.type().equals(REGION_CREATED)) {
-        regions.remove(code);
-      } else if (event.type().equals(REGION_CHANGED)) {
-        regions.computeIfPresent(code, (_, region) -> undoChange(region, event));
+      String regionCode = Objects.toString(event.payload().get("name"), "");
+      if (event.type().equals(REGION_CREATED_TYPE)) {
+        regionsByCode.remove(regionCode);
+      } else if (event.type().equals(REGION_CHANGED_TYPE)) {
+        regionsByCode.computeIfPresent(regionCode, (_, region) -> undoChange(region, event));
       }
     }
-    return List.copyOf(regions.values());
+    return List.copyOf(regionsByCode.values());
   }
 
   private static Region undoChange(Region region, DomainEvent change) {
-    Map<String, Object> before = new HashMap<>();
+    Map<String, Object> oldValues = new HashMap<>();
     if (change.payload().get("changes") instanceof List<?> changes) {
-      for (Object element : changes) {
-        if (element instanceof Map<?, ?> field && field.get("from") != null) {
-          before.put(String.valueOf(field.get("field")), field.get("from"));
+      for (Object changeEntry : changes) {
+        if (changeEntry instanceof Map<?, ?> fieldChange && fieldChange.get("from") != null) {
+          oldValues.put(String.valueOf(fieldChange.get("field")), fieldChange.get("from"));
         }
       }
     }
     return new Region(
         region.code(),
-        before.get("name") instanceof String name ? name : region.name(),
-        degreesOrDefault(before.get("latitude"), region.latitude()),
-        degreesOrDefault(before.get("longitude"), region.longitude()),
-        before.get("failure_domain") instanceof String domain ? domain : region.failureDomain(),
-        before.containsKey("tags") ? ViewEvents.parseTags(before.get("tags")) : region.tags(),
+        oldValues.get("name") instanceof String name ? name : region.name(),
+        degreesOrDefault(oldValues.get("latitude"), region.latitude()),
+        degreesOrDefault(oldValues.get("longitude"), region.longitude()),
+        oldValues.get("failure_domain") instanceof String domain ? domain : region.failureDomain(),
+        oldValues.containsKey("tags") ? ViewEvents.parseTags(oldValues.get("tags")) : region.tags(),
         region.version());
   }
 

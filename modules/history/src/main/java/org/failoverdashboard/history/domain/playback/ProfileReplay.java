@@ -43,11 +43,11 @@ public final class ProfileReplay {
   public static ProfileComparison compare(Iterable<DomainEvent> decisionEvents, boolean complete) {
     List<Suspicion> suspicions = new ArrayList<>();
     Suspicion openSuspicion = null;
-    boolean readable = true;
+    boolean allEventsReadable = true;
     for (DomainEvent event : decisionEvents) {
       DecisionSnapshot snapshot = DecisionReplayer.readSnapshot(event).orElse(null);
       if (snapshot == null) {
-        readable = false;
+        allEventsReadable = false;
         continue;
       }
       Cluster cluster = snapshot.observations().cluster();
@@ -74,7 +74,7 @@ public final class ProfileReplay {
     }
     return new ProfileComparison(
         suspicions.size(),
-        complete && readable,
+        complete && allEventsReadable,
         Arrays.stream(TimingProfile.values()).map(it -> countOutcomes(it, suspicions)).toList());
   }
 
@@ -90,7 +90,7 @@ public final class ProfileReplay {
   /** The time from losing a primary until it accepts writes again or is replaced. */
   private static final class Suspicion {
     private final long term;
-    private final Map<TimingProfile, Replay> replays = new EnumMap<>(TimingProfile.class);
+    private final Map<TimingProfile, Replay> replaysByProfile = new EnumMap<>(TimingProfile.class);
     private Instant lastEventAt = Instant.EPOCH;
 
     Suspicion(long term) {
@@ -98,7 +98,7 @@ public final class ProfileReplay {
     }
 
     Replay replay(TimingProfile profile) {
-      return replays.computeIfAbsent(profile, Replay::new);
+      return replaysByProfile.computeIfAbsent(profile, Replay::new);
     }
 
     void add(DomainEvent event, DecisionSnapshot snapshot) {
@@ -115,12 +115,12 @@ public final class ProfileReplay {
     private boolean failedOver;
 
     /** The last snapshot shows a recovery or a lasting refusal. */
-    private boolean settled;
+    private boolean outcomeSettled;
 
     /** The profile's wait ended at a time for which the evidence was not recorded. */
     private boolean evidenceMissing;
 
-    private @Nullable Instant deadline;
+    private @Nullable Instant failoverDueAt;
 
     Replay(TimingProfile profile) {
       this.profile = profile;
@@ -130,10 +130,10 @@ public final class ProfileReplay {
       if (failedOver) {
         return;
       }
-      evidenceMissing |= deadline != null && event.at().isAfter(deadline);
-      deadline = null;
+      evidenceMissing |= failoverDueAt != null && event.at().isAfter(failoverDueAt);
+      failoverDueAt = null;
       if (recordedSnapshot.diagnosis().kind().acceptsWrites()) {
-        settled = true;
+        outcomeSettled = true;
         return;
       }
       Policy actualPolicy = recordedSnapshot.observations().cluster().policy();
@@ -141,7 +141,7 @@ public final class ProfileReplay {
       if (profile.applyTo(actualPolicy).equals(actualPolicy)) {
         // This profile was in effect, so the record itself has the answer.
         failedOver = DecisionOutcome.FAIL_OVER.name().equals(event.payload().get("outcome"));
-        settled = actualState == FailoverState.ACTION_REQUIRED;
+        outcomeSettled = actualState == FailoverState.ACTION_REQUIRED;
         return;
       }
       DecisionSnapshot replayedSnapshot =
@@ -149,9 +149,9 @@ public final class ProfileReplay {
               recordedSnapshot, event.actor().name(), profile::applyTo);
       FailoverVerdict verdict = FailoverVerdict.duringOutage(replayedSnapshot);
       failedOver = replayedSnapshot.decide().outcome() == DecisionOutcome.FAIL_OVER;
-      settled = verdict.state() == FailoverState.ACTION_REQUIRED;
+      outcomeSettled = verdict.state() == FailoverState.ACTION_REQUIRED;
       if (verdict.actsInMs() != null) {
-        deadline = event.at().plusMillis(verdict.actsInMs());
+        failoverDueAt = event.at().plusMillis(verdict.actsInMs());
       } else {
         // Standbys and other instances were still waiting under the actual policy.
         evidenceMissing |= actualState == FailoverState.WAITING;
@@ -162,7 +162,7 @@ public final class ProfileReplay {
       if (failedOver) {
         return Result.FAILOVER;
       }
-      return settled && !evidenceMissing ? Result.NO_FAILOVER : Result.UNDETERMINED;
+      return outcomeSettled && !evidenceMissing ? Result.NO_FAILOVER : Result.UNDETERMINED;
     }
   }
 }

@@ -31,7 +31,7 @@ public final class ViewChangeThrottle {
   /** A view and when it was seen. */
   public record Seen(ClusterView view, Instant at) {}
 
-  private final Map<ClusterId, Known> known = new ConcurrentHashMap<>();
+  private final Map<ClusterId, Known> stateByCluster = new ConcurrentHashMap<>();
   private final TokenBucket fleetBucket;
 
   public ViewChangeThrottle(long nowNanos) {
@@ -40,22 +40,22 @@ public final class ViewChangeThrottle {
 
   /** The view, when it is to be recorded now. */
   public Optional<Seen> changed(ClusterView view, Instant changedAt, long nowNanos) {
-    return known
+    return stateByCluster
         .computeIfAbsent(view.id(), _ -> new Known(nowNanos))
         .offerChange(view, changedAt, nowNanos);
   }
 
   /** Those that waited and are to be recorded now. */
   public List<Seen> due(Set<ClusterId> monitoredClusters, long nowNanos) {
-    known.keySet().retainAll(monitoredClusters);
-    return known.values().stream()
+    stateByCluster.keySet().retainAll(monitoredClusters);
+    return stateByCluster.values().stream()
         .flatMap(clusterThrottle -> clusterThrottle.pollDue(nowNanos).stream())
         .toList();
   }
 
   private final class Known {
     private final TokenBucket clusterBucket;
-    private @Nullable ClusterView lastRecorded;
+    private @Nullable ClusterView lastRecordedView;
     private @Nullable Seen pendingChange;
 
     private Known(long nowNanos) {
@@ -63,7 +63,7 @@ public final class ViewChangeThrottle {
     }
 
     synchronized Optional<Seen> offerChange(ClusterView view, Instant changedAt, long nowNanos) {
-      if (lastRecorded != null && ViewEvents.sameState(lastRecorded, view)) {
+      if (lastRecordedView != null && ViewEvents.sameState(lastRecordedView, view)) {
         pendingChange = null;
         return Optional.empty();
       }
@@ -82,7 +82,7 @@ public final class ViewChangeThrottle {
         return Optional.empty();
       }
       pendingChange = null;
-      lastRecorded = seen.view();
+      lastRecordedView = seen.view();
       return Optional.of(seen);
     }
   }

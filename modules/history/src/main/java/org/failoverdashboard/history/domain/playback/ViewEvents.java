@@ -132,7 +132,7 @@ public final class ViewEvents {
   }
 
   private static Instant parseSince(Map<?, ?> payload, Instant fallback) {
-    return payload.get("since") instanceof String since ? Instant.parse(since) : fallback;
+    return payload.get("since") instanceof String sinceText ? Instant.parse(sinceText) : fallback;
   }
 
   /** A later version may know more constants than this one. */

@@ -35,17 +35,17 @@ record AuditConditions(SqlStatementBuilder sql, AuditQuery query, @Nullable Audi
 
   /** What the order of time and the actors' index answer. */
   void addScopeAndActor() {
-    addScope();
+    addScopeFilter();
     if (query.actor() != null) {
       sql.add(" and actor_name = ?", query.actor());
     }
   }
 
-  private void addScope() {
+  private void addScopeFilter() {
     sql.add(AUDITED_CONDITION);
-    Set<String> clusters = query.clusters();
-    if (clusters != null) {
-      sql.add(" and stream = any(?::text[])", (Object) streamNames(clusters));
+    Set<String> clusterNames = query.clusters();
+    if (clusterNames != null) {
+      sql.add(" and stream = any(?::text[])", (Object) streamNames(clusterNames));
     }
     addTimeRange();
   }
@@ -70,7 +70,7 @@ record AuditConditions(SqlStatementBuilder sql, AuditQuery query, @Nullable Audi
    * @param rareWords the words that the index is asked for
    */
   void addWordIndexFilter(List<String> rareWords) {
-    addScope();
+    addScopeFilter();
     sql.add(
         " and " + MONTH_WORDS_SQL + " @@ audit_query(month, " + SEARCH_QUERY_SQL,
         toPrefixQuery(rareWords));

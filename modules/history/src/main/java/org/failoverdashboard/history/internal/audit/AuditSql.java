@@ -31,13 +31,13 @@ final class AuditSql {
   private static final String CANDIDATES_CTE =
       "with gathered as materialized (select at, position from event where ";
 
-  private static final String NEWEST_FIRST = " order by at desc, position desc";
+  private static final String NEWEST_FIRST_SQL = " order by at desc, position desc";
 
   private final SqlStatementBuilder sql = new SqlStatementBuilder();
-  private final AuditConditions filter;
+  private final AuditConditions conditions;
 
   private AuditSql(AuditQuery query, @Nullable AuditCursor before) {
-    this.filter = new AuditConditions(sql, query, before);
+    this.conditions = new AuditConditions(sql, query, before);
   }
 
   /** Whether there is anything that only the indexes of words and objects find. */
@@ -50,7 +50,7 @@ final class AuditSql {
       AuditQuery query, @Nullable AuditCursor before, int limit) {
     AuditSql builder = new AuditSql(query, before);
     builder.sql.add(EventReader.SELECT_SQL + "where ");
-    builder.filter.addScopeAndActor();
+    builder.conditions.addScopeAndActor();
     return builder.addOrderAndLimit(limit);
   }
 
@@ -73,7 +73,7 @@ final class AuditSql {
     AuditSql builder = new AuditSql(query, before);
     builder.addRecentCte("*", scanSize);
     builder.sql.add(EventReader.SELECT_SQL.replace("from event", "from recent")).add("where true");
-    builder.filter.addContentFilter();
+    builder.conditions.addContentFilter();
     return builder.addOrderAndLimit(limit);
   }
 
@@ -115,19 +115,19 @@ final class AuditSql {
         .add(") ")
         .add(EventReader.SELECT_SQL)
         .add("where position in (select position from matched)")
-        .add(NEWEST_FIRST);
+        .add(NEWEST_FIRST_SQL);
   }
 
   private void addRecentCte(String columns, int scanSize) {
     sql.add("with recent as materialized (select " + columns + " from event where ");
-    filter.addScopeAndActor();
+    conditions.addScopeAndActor();
     addOrderAndLimit(scanSize).add(") ");
   }
 
   private void addObjectSearch(@Nullable Integer limit) {
     sql.add(CANDIDATES_CTE);
-    filter.addScopeAndActor();
-    filter.addObjectFilter();
+    conditions.addScopeAndActor();
+    conditions.addObjectFilter();
     addNewestCandidates(limit);
   }
 
@@ -138,7 +138,7 @@ final class AuditSql {
     sql.add(", ");
     addMonthBound("min");
     sql.add(", -1) month cross join lateral (" + CANDIDATES_CTE);
-    filter.addWordIndexFilter(rareWords);
+    conditions.addWordIndexFilter(rareWords);
     addNewestCandidates(limit);
     sql.add(") found").limit(limit);
   }
@@ -149,7 +149,7 @@ final class AuditSql {
             + end
             + "(at)) from event where "
             + AuditConditions.AUDITED_CONDITION);
-    filter.addTimeRange();
+    conditions.addTimeRange();
     sql.add(")");
   }
 
@@ -159,6 +159,6 @@ final class AuditSql {
   }
 
   private SqlStatementBuilder addOrderAndLimit(@Nullable Integer limit) {
-    return sql.add(NEWEST_FIRST).limit(limit);
+    return sql.add(NEWEST_FIRST_SQL).limit(limit);
   }
 }

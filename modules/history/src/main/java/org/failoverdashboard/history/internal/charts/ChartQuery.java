@@ -24,10 +24,10 @@ import org.failoverdashboard.monitoring.api.views.LagStages;
  */
 public record ChartQuery(
     Connection connection, int series, Instant to, Duration step, boolean withStages) {
-  private static final List<String> METRICS =
+  private static final List<String> METRIC_COLUMNS =
       List.of("lag_bytes", "lag_ms", "latency_ms", "wal_rate");
 
-  private static final String RAW_SQL =
+  private static final String RAW_SAMPLES_SQL =
       "select at, available::integer, "
           + joinPerMetric(metric -> metric)
           + " from sample where series = ? and at >= ? and at < ?";
@@ -53,24 +53,24 @@ public record ChartQuery(
 
   /** Puts what there is from the steps' beginning on into them. */
   void read(SampleResolution level, ChartBuckets steps) throws SQLException {
-    Instant start = steps.from();
+    Instant rangeStart = steps.from();
     for (SampleResolution resolution : level.andFiner()) {
-      if (start.isBefore(to)) {
+      if (rangeStart.isBefore(to)) {
         if (withStages) {
-          readLagStages(resolution, start, steps);
+          readLagStages(resolution, rangeStart, steps);
         }
-        start =
+        rangeStart =
             resolution == SampleResolution.RAW
-                ? readRaw(start, steps)
-                : readRollups(resolution, start, steps);
+                ? readRawSamples(rangeStart, steps)
+                : readRollups(resolution, rangeStart, steps);
       }
     }
   }
 
-  private Instant readRaw(Instant start, ChartBuckets steps) throws SQLException {
+  private Instant readRawSamples(Instant start, ChartBuckets steps) throws SQLException {
     Sql.each(
         connection,
-        RAW_SQL,
+        RAW_SAMPLES_SQL,
         row -> addSample(row, steps.at(readInstant(row, 1))),
         series,
         start,
@@ -80,10 +80,10 @@ public record ChartQuery(
 
   private static void addSample(ResultSet row, ChartBuckets.Step step) throws SQLException {
     step.count(1, row.getInt(2));
-    for (int metric = 0; metric < METRICS.size(); metric++) {
-      double value = row.getDouble(3 + metric);
+    for (int metricIndex = 0; metricIndex < METRIC_COLUMNS.size(); metricIndex++) {
+      double metricValue = row.getDouble(3 + metricIndex);
       if (!row.wasNull()) {
-        step.band(metric).add(value);
+        step.band(metricIndex).add(metricValue);
       }
     }
   }
@@ -96,43 +96,43 @@ public record ChartQuery(
   /** Where the level ends. A row that began before and reaches into the range belongs to it. */
   private Instant readRollups(SampleResolution level, Instant start, ChartBuckets steps)
       throws SQLException {
-    Instant end = start;
+    Instant coveredUntil = start;
     try (PreparedStatement statement = connection.prepareStatement(sqlOfSums(level))) {
       bindSteps(statement, level, start, steps);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
-          Instant after = readInstant(rows, 2).plus(level.width());
-          end = after.isAfter(end) ? after : end;
-          addRow(rows, steps.at(readInstant(rows, 1)));
+          Instant rowEnd = readInstant(rows, 2).plus(level.width());
+          coveredUntil = rowEnd.isAfter(coveredUntil) ? rowEnd : coveredUntil;
+          addRollupRow(rows, steps.at(readInstant(rows, 1)));
         }
       }
     }
-    return end;
+    return coveredUntil;
   }
 
-  private static void addRow(ResultSet row, ChartBuckets.Step step) throws SQLException {
+  private static void addRollupRow(ResultSet row, ChartBuckets.Step step) throws SQLException {
     step.count(row.getLong(3), row.getLong(4));
-    int column = 5;
-    for (int metric = 0; metric < METRICS.size(); metric++) {
-      long valueCount = row.getLong(column);
+    int columnIndex = 5;
+    for (int metricIndex = 0; metricIndex < METRIC_COLUMNS.size(); metricIndex++) {
+      long valueCount = row.getLong(columnIndex);
       if (valueCount > 0) {
-        step.band(metric)
+        step.band(metricIndex)
             .add(
                 valueCount,
-                row.getDouble(column + 1),
-                row.getDouble(column + 2),
-                row.getDouble(column + 3),
-                row.getDouble(column + 4));
+                row.getDouble(columnIndex + 1),
+                row.getDouble(columnIndex + 2),
+                row.getDouble(columnIndex + 3),
+                row.getDouble(columnIndex + 4));
       }
-      column += 5;
+      columnIndex += 5;
     }
   }
 
   private void readLagStages(SampleResolution level, Instant start, ChartBuckets steps)
       throws SQLException {
-    String lag = level == SampleResolution.RAW ? "lag_bytes" : "lag_bytes_max";
+    String lagColumn = level == SampleResolution.RAW ? "lag_bytes" : "lag_bytes_max";
     try (PreparedStatement statement =
-        connection.prepareStatement(LAG_STAGES_SQL.formatted(level.table(), lag))) {
+        connection.prepareStatement(LAG_STAGES_SQL.formatted(level.table(), lagColumn))) {
       bindSteps(statement, level, start, steps);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
@@ -153,8 +153,8 @@ public record ChartQuery(
       throws SQLException {
     statement.setObject(1, step.toMillis() + " ms", Types.OTHER);
     statement.setObject(2, steps.from().atOffset(ZoneOffset.UTC));
-    long width = level.width().toMillis();
-    Instant rollupStart = Instant.ofEpochMilli(start.toEpochMilli() / width * width);
+    long widthMs = level.width().toMillis();
+    Instant rollupStart = Instant.ofEpochMilli(start.toEpochMilli() / widthMs * widthMs);
     statement.setInt(3, series);
     statement.setObject(
         4, (level == SampleResolution.RAW ? start : rollupStart).atOffset(ZoneOffset.UTC));
@@ -166,6 +166,6 @@ public record ChartQuery(
   }
 
   private static String joinPerMetric(UnaryOperator<String> sql) {
-    return METRICS.stream().map(sql).collect(Collectors.joining(", "));
+    return METRIC_COLUMNS.stream().map(sql).collect(Collectors.joining(", "));
   }
 }

@@ -72,16 +72,16 @@ public final class ChartReader implements ChartService {
   @Override
   public Chart chart(
       NodeId node, @Nullable String requestedInstance, Instant from, Instant to, int points) {
-    return read(node, requestedInstance, from, to, points, false);
+    return readChart(node, requestedInstance, from, to, points, false);
   }
 
   @Override
   public Chart chartWithStages(
       NodeId node, @Nullable String requestedInstance, Instant from, Instant to, int points) {
-    return read(node, requestedInstance, from, to, points, true);
+    return readChart(node, requestedInstance, from, to, points, true);
   }
 
-  private Chart read(
+  private Chart readChart(
       NodeId node,
       @Nullable String requestedInstance,
       Instant from,
@@ -94,18 +94,18 @@ public final class ChartReader implements ChartService {
     }
     try (Connection connection = controlDatabase.getConnection()) {
       Optional<Series> series = findSeries(connection, node, requestedInstance);
-      SampleResolution level =
+      SampleResolution resolution =
           series
               .map(Series::levels)
               .orElse(retentionPolicy)
               .resolutionFor(from, to, points, time.now());
-      Duration step = stepDuration(from, to, points, level);
-      ChartBuckets steps = new ChartBuckets(from, step, level);
+      Duration step = stepDuration(from, to, points, resolution);
+      ChartBuckets steps = new ChartBuckets(from, step, resolution);
       if (series.isPresent()) {
-        new ChartQuery(connection, series.get().id(), to, step, withStages).read(level, steps);
+        new ChartQuery(connection, series.get().id(), to, step, withStages).read(resolution, steps);
       }
       String sampledBy = series.map(Series::observer).orElse(null);
-      return new Chart(node, sampledBy, level, from, to, step.toMillis(), steps.points());
+      return new Chart(node, sampledBy, resolution, from, to, step.toMillis(), steps.points());
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
@@ -113,10 +113,10 @@ public final class ChartReader implements ChartService {
 
   @Override
   public Map<NodeId, LatencyBaseline> latencyBaselines(Instant now) {
-    Instant hour = now.truncatedTo(ChronoUnit.HOURS);
-    Object[] hours =
+    Instant currentHour = now.truncatedTo(ChronoUnit.HOURS);
+    Object[] baselineHours =
         IntStream.rangeClosed(1, BASELINE_DAYS)
-            .mapToObj(day -> hour.minus(Duration.ofDays(day)).atOffset(ZoneOffset.UTC))
+            .mapToObj(day -> currentHour.minus(Duration.ofDays(day)).atOffset(ZoneOffset.UTC))
             .toArray();
     try (Connection connection = controlDatabase.getConnection()) {
       Map<NodeId, LatencyBaseline> baselines = new HashMap<>();
@@ -127,17 +127,17 @@ public final class ChartReader implements ChartService {
               baselines.put(
                   new NodeId(row.getObject(1, UUID.class)),
                   new LatencyBaseline(
-                      ofMillis(row.getDouble(2)),
-                      row.getObject(3) == null ? null : ofMillis(row.getDouble(3)))),
+                      millisToDuration(row.getDouble(2)),
+                      row.getObject(3) == null ? null : millisToDuration(row.getDouble(3)))),
           instanceName,
-          connection.createArrayOf("timestamptz", hours));
+          connection.createArrayOf("timestamptz", baselineHours));
       return baselines;
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
   }
 
-  private static Duration ofMillis(double ms) {
+  private static Duration millisToDuration(double ms) {
     return Duration.ofNanos(Math.round(ms * 1e6));
   }
 
@@ -155,10 +155,10 @@ public final class ChartReader implements ChartService {
   @Override
   public List<ChartAnnotation> marks(String cluster, Instant from, Instant to) {
     EventReader reader = new EventReader(controlDatabase);
-    String stream = DomainEvent.clusterStream(cluster);
+    String streamName = DomainEvent.clusterStream(cluster);
     List<StoredEvent> events =
         HistoryUnavailableException.translate(() ->
-            reader.ofTypesBetween(stream, ChartAnnotations.EVENT_TYPES, from, to, MAX_EVENTS));
+            reader.ofTypesBetween(streamName, ChartAnnotations.EVENT_TYPES, from, to, MAX_EVENTS));
     List<ChartAnnotation> annotations =
         ChartAnnotations.of(StoredEvent.toDomainEvents(events.reversed()));
     return annotations.subList(
@@ -167,10 +167,10 @@ public final class ChartReader implements ChartService {
 
   /** Whole milliseconds, and never finer than the level is. */
   private static Duration stepDuration(
-      Instant from, Instant to, int points, SampleResolution level) {
+      Instant from, Instant to, int points, SampleResolution resolution) {
     long rangeMs = Duration.between(from, to).toMillis();
     long stepMs = Math.max(1, Math.ceilDiv(rangeMs, points));
-    return Duration.ofMillis(Math.max(stepMs, level.width().toMillis()));
+    return Duration.ofMillis(Math.max(stepMs, resolution.width().toMillis()));
   }
 
   private Optional<Series> findSeries(

@@ -92,7 +92,7 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
     }
     Observation now = observation;
     Duration lag = currentLag(now);
-    if (isFresh(now)) {
+    if (isReplicaFresh(now)) {
       return Optional.of(new ReadSourceStatus(true, lag, ""));
     }
     String reason =
@@ -108,9 +108,9 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
         : "the replica is %.1f s behind".formatted(lag.toMillis() / 1e3);
   }
 
-  private boolean isFresh(Observation now) {
-    Duration lag = currentLag(now);
-    return now.trouble() == null && lag != null && lag.compareTo(maxLag) <= 0;
+  private boolean isReplicaFresh(Observation now) {
+    Duration replicaLag = currentLag(now);
+    return now.trouble() == null && replicaLag != null && replicaLag.compareTo(maxLag) <= 0;
   }
 
   /** It goes on growing old until it is asked again. */
@@ -126,7 +126,7 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
       return primary.getConnection();
     }
     Observation now = observation;
-    if (isFresh(now)) {
+    if (isReplicaFresh(now)) {
       try {
         return replica.getConnection();
       } catch (SQLException e) {

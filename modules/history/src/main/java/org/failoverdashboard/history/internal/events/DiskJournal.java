@@ -31,24 +31,24 @@ public final class DiskJournal implements AutoCloseable {
 
   private final Path file;
   private final long maxBytes;
-  private final boolean fsync;
+  private final boolean fsyncEnabled;
   private final FileChannel channel;
   private final List<Integer> peekedSizes = new ArrayList<>();
   private long headOffset;
-  private volatile long end;
+  private volatile long endOffset;
   private volatile int recordCount;
 
   /**
    * Opens the file, or makes it, and cuts off what a crash left half-written.
    *
    * @param maxBytes how large it may become
-   * @param fsync whether every append is on the disk when it returns
+   * @param fsyncEnabled whether every append is on the disk when it returns
    * @throws IOException also when another process has it
    */
-  public DiskJournal(Path file, long maxBytes, boolean fsync) throws IOException {
+  public DiskJournal(Path file, long maxBytes, boolean fsyncEnabled) throws IOException {
     this.file = file;
     this.maxBytes = maxBytes;
-    this.fsync = fsync;
+    this.fsyncEnabled = fsyncEnabled;
     Files.createDirectories(file.toAbsolutePath().getParent());
     this.channel =
         FileChannel.open(
@@ -57,7 +57,7 @@ public final class DiskJournal implements AutoCloseable {
       if (channel.tryLock() == null) {
         throw new IOException("another process has locked " + file);
       }
-      recover();
+      recoverRecords();
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
@@ -69,7 +69,7 @@ public final class DiskJournal implements AutoCloseable {
   }
 
   public long bytes() {
-    return end;
+    return endOffset;
   }
 
   /**
@@ -78,19 +78,19 @@ public final class DiskJournal implements AutoCloseable {
    * @return whether they are kept
    */
   public boolean append(List<byte[]> newRecords) throws IOException {
-    int length = newRecords.stream().mapToInt(record -> HEADER_BYTES + record.length).sum();
-    if (end + length > maxBytes) {
+    int totalBytes = newRecords.stream().mapToInt(record -> HEADER_BYTES + record.length).sum();
+    if (endOffset + totalBytes > maxBytes) {
       return false;
     }
-    ByteBuffer buffer = ByteBuffer.allocate(length);
+    ByteBuffer buffer = ByteBuffer.allocate(totalBytes);
     for (byte[] record : newRecords) {
       buffer.putInt(record.length).putInt(checksum(record)).put(record);
     }
-    write(buffer.flip(), end);
-    if (fsync) {
+    writeFully(buffer.flip(), endOffset);
+    if (fsyncEnabled) {
       channel.force(false);
     }
-    end += length;
+    endOffset += totalBytes;
     recordCount += newRecords.size();
     return true;
   }
@@ -99,27 +99,27 @@ public final class DiskJournal implements AutoCloseable {
   public List<byte[]> oldest(int limit) throws IOException {
     List<byte[]> oldestRecords = new ArrayList<>();
     peekedSizes.clear();
-    long position = headOffset;
-    while (oldestRecords.size() < limit && position < end) {
-      byte[] record = readRecord(position);
+    long readOffset = headOffset;
+    while (oldestRecords.size() < limit && readOffset < endOffset) {
+      byte[] record = readRecord(readOffset);
       oldestRecords.add(record);
       peekedSizes.add(record.length);
-      position += HEADER_BYTES + record.length;
+      readOffset += HEADER_BYTES + record.length;
     }
     return oldestRecords;
   }
 
   /** Removes the entries last returned by {@link #oldest}. */
   public void removeOldest() throws IOException {
-    for (int length : peekedSizes) {
-      headOffset += HEADER_BYTES + length;
+    for (int recordLength : peekedSizes) {
+      headOffset += HEADER_BYTES + recordLength;
       recordCount--;
     }
     peekedSizes.clear();
-    if (headOffset == end) {
+    if (headOffset == endOffset) {
       channel.truncate(0);
       headOffset = 0;
-      end = 0;
+      endOffset = 0;
     }
   }
 
@@ -128,14 +128,14 @@ public final class DiskJournal implements AutoCloseable {
     channel.close();
   }
 
-  private void recover() throws IOException {
-    long size = channel.size();
-    long position = 0;
-    while (position < size && isIntactRecord(position, size)) {
-      position += HEADER_BYTES + readLength(position);
+  private void recoverRecords() throws IOException {
+    long fileSize = channel.size();
+    long scanOffset = 0;
+    while (scanOffset < fileSize && isIntactRecord(scanOffset, fileSize)) {
+      scanOffset += HEADER_BYTES + readRecordLength(scanOffset);
       recordCount++;
     }
-    if (position < size) {
+    if (scanOffset < fileSize) {
       Path damagedFile = file.resolveSibling(file.getFileName() + ".damaged");
       Files.copy(file, damagedFile, StandardCopyOption.REPLACE_EXISTING);
       LOG.log(
@@ -143,19 +143,19 @@ public final class DiskJournal implements AutoCloseable {
           "{0} ends with {1} bytes that are not a valid record. The file is truncated;"
               + " the original is saved as {2}.",
           file,
-          size - position,
+          fileSize - scanOffset,
           damagedFile);
-      channel.truncate(position);
+      channel.truncate(scanOffset);
     }
-    end = position;
+    endOffset = scanOffset;
   }
 
   private boolean isIntactRecord(long position, long size) throws IOException {
     if (position + HEADER_BYTES > size) {
       return false;
     }
-    int length = readLength(position);
-    if (length < 0 || position + HEADER_BYTES + length > size) {
+    int recordLength = readRecordLength(position);
+    if (recordLength < 0 || position + HEADER_BYTES + recordLength > size) {
       return false;
     }
     try {
@@ -166,7 +166,7 @@ public final class DiskJournal implements AutoCloseable {
     }
   }
 
-  private int readLength(long position) throws IOException {
+  private int readRecordLength(long position) throws IOException {
     return readFully(ByteBuffer.allocate(Integer.BYTES), position).getInt();
   }
 
@@ -190,7 +190,7 @@ public final class DiskJournal implements AutoCloseable {
     return buffer.flip();
   }
 
-  private void write(ByteBuffer buffer, long position) throws IOException {
+  private void writeFully(ByteBuffer buffer, long position) throws IOException {
     while (buffer.hasRemaining()) {
       channel.write(buffer, position + buffer.position());
     }

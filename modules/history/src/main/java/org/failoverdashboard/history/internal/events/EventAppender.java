@@ -36,7 +36,7 @@ public final class EventAppender {
   /** An arbitrary unique lock key: "history" in ASCII. */
   private static final long APPEND_LOCK_KEY = 0x686973746f7279L;
 
-  private static final String INSERT_SQL =
+  private static final String INSERT_EVENT_SQL =
       """
       insert into event (id, stream, version, type, schema_version, at, actor_kind, actor_name,
                          incident, cause, correlation, reason, payload, hash)
@@ -136,7 +136,7 @@ public final class EventAppender {
     Map<String, Link> lastLinks =
         readLastLinks(
             connection, events.stream().map(EventContent::stream).collect(Collectors.toSet()));
-    try (PreparedStatement statement = connection.prepareStatement(INSERT_SQL)) {
+    try (PreparedStatement statement = connection.prepareStatement(INSERT_EVENT_SQL)) {
       for (EventContent event : events) {
         Link link = lastLinks.getOrDefault(event.stream(), HashChain.START).next(event);
         lastLinks.put(event.stream(), link);

@@ -22,8 +22,8 @@ public final class EventJournal implements AutoCloseable {
 
   private final String location;
   private final @Nullable DiskJournal journal;
-  private volatile long lostCount;
-  private boolean full;
+  private volatile long lostEventCount;
+  private boolean journalFull;
 
   private EventJournal(String location, @Nullable DiskJournal journal) {
     this.location = location;
@@ -90,7 +90,7 @@ public final class EventJournal implements AutoCloseable {
 
   /** Returns the number of buffered events that could not be read back. */
   public long lost() {
-    return lostCount;
+    return lostEventCount;
   }
 
   public long bytes() {
@@ -114,15 +114,15 @@ public final class EventJournal implements AutoCloseable {
     try {
       events.add(EventContent.fromJson(record));
     } catch (IllegalArgumentException e) {
-      lostCount++;
+      lostEventCount++;
       LOG.log(Level.ERROR, "An event in " + location + " cannot be read and is lost", e);
     }
   }
 
   private void logWhenFull(boolean appended) {
-    if (!appended && !full) {
+    if (!appended && !journalFull) {
       LOG.log(Level.WARNING, "{0} is full. Further events are buffered in memory.", location);
     }
-    full = !appended;
+    journalFull = !appended;
   }
 }

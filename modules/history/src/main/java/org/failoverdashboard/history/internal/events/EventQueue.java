@@ -52,9 +52,9 @@ public final class EventQueue {
   /** Returns at once, whether or not there was room. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // One thread at a time offers.
   public void offer(DomainEvent event) {
-    boolean view = DomainEvent.isViewStream(event.stream());
-    if (pendingCount.get() >= (view ? viewCapacity : capacity)) {
-      (view ? rejectedViewCount : rejectedCount).increment();
+    boolean isViewEvent = DomainEvent.isViewStream(event.stream());
+    if (pendingCount.get() >= (isViewEvent ? viewCapacity : capacity)) {
+      (isViewEvent ? rejectedViewCount : rejectedCount).increment();
       return;
     }
     pendingCount.incrementAndGet();
@@ -64,12 +64,12 @@ public final class EventQueue {
 
   /** Takes the oldest events, at most so many; none when none came for so long. */
   public List<DomainEvent> take(int limit, Duration timeout) throws InterruptedException {
-    DomainEvent first = events.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    if (first == null) {
+    DomainEvent firstEvent = events.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    if (firstEvent == null) {
       return List.of();
     }
     List<DomainEvent> batch = new ArrayList<>();
-    batch.add(first);
+    batch.add(firstEvent);
     events.drainTo(batch, limit - 1);
     return batch;
   }
@@ -80,13 +80,13 @@ public final class EventQueue {
    */
   public List<DomainEvent> gather(int limit, Duration timeout, Duration batchDelay)
       throws InterruptedException {
-    List<DomainEvent> first = take(limit, timeout);
-    if (first.isEmpty() || first.size() == limit) {
-      return first;
+    List<DomainEvent> firstBatch = take(limit, timeout);
+    if (firstBatch.isEmpty() || firstBatch.size() == limit) {
+      return firstBatch;
     }
     awaitFlushRequest(batchDelay);
-    List<DomainEvent> batch = new ArrayList<>(first);
-    events.drainTo(batch, limit - first.size());
+    List<DomainEvent> batch = new ArrayList<>(firstBatch);
+    events.drainTo(batch, limit - firstBatch.size());
     return batch;
   }
 
@@ -113,11 +113,11 @@ public final class EventQueue {
       waiterCount++;
       flushRequestCount++;
       flushRequested.signalAll();
-      long left = timeout.multipliedBy(4).toNanos();
-      while (completedCount < targetCount && left > 0) {
-        long before = completedCount;
-        left -= awaitProgress(Math.min(left, timeout.toNanos()));
-        if (completedCount == before) {
+      long remainingNanos = timeout.multipliedBy(4).toNanos();
+      while (completedCount < targetCount && remainingNanos > 0) {
+        long initialCompletedCount = completedCount;
+        remainingNanos -= awaitProgress(Math.min(remainingNanos, timeout.toNanos()));
+        if (completedCount == initialCompletedCount) {
           return false;
         }
       }
@@ -130,21 +130,21 @@ public final class EventQueue {
 
   /** Returns for how many nanoseconds it waited. */
   private long awaitProgress(long timeoutNanos) throws InterruptedException {
-    long before = completedCount;
-    long left = timeoutNanos;
-    while (completedCount == before && left > 0) {
-      left = progressMade.awaitNanos(left);
+    long initialCompletedCount = completedCount;
+    long remainingNanos = timeoutNanos;
+    while (completedCount == initialCompletedCount && remainingNanos > 0) {
+      remainingNanos = progressMade.awaitNanos(remainingNanos);
     }
-    return timeoutNanos - left;
+    return timeoutNanos - remainingNanos;
   }
 
   private void awaitFlushRequest(Duration timeout) throws InterruptedException {
-    long left = timeout.toNanos();
+    long remainingNanos = timeout.toNanos();
     lock.lock();
     try {
-      long before = flushRequestCount;
-      while (waiterCount == 0 && flushRequestCount == before && left > 0) {
-        left = flushRequested.awaitNanos(left);
+      long initialRequestCount = flushRequestCount;
+      while (waiterCount == 0 && flushRequestCount == initialRequestCount && remainingNanos > 0) {
+        remainingNanos = flushRequested.awaitNanos(remainingNanos);
       }
     } finally {
       lock.unlock();

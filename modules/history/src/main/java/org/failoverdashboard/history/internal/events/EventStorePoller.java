@@ -31,8 +31,8 @@ public final class EventStorePoller {
 
   private final EventReader reader;
   private final RecentHistory recent;
-  private long position;
-  private boolean loaded;
+  private long lastEventPosition;
+  private boolean historyLoaded;
 
   @Inject
   public EventStorePoller(EventReader reader, RecentHistory recent) {
@@ -42,7 +42,7 @@ public final class EventStorePoller {
 
   /** Loads the newest events and incidents, and what has not ended, unless that was done. */
   void loadOnce() throws SQLException {
-    if (loaded) {
+    if (historyLoaded) {
       return;
     }
     List<StoredEvent> newestEvents = reader.before(null, Long.MAX_VALUE, RecentHistory.MAX_EVENTS);
@@ -52,8 +52,8 @@ public final class EventStorePoller {
     recent.loaded(
         newestEvents.reversed().stream().map(StoredEvent::recorded).toList(),
         StoredEvent.toDomainEvents(incidentEvents));
-    position = newestEvents.isEmpty() ? 0 : newestEvents.getFirst().position();
-    loaded = true;
+    lastEventPosition = newestEvents.isEmpty() ? 0 : newestEvents.getFirst().position();
+    historyLoaded = true;
   }
 
   /**
@@ -62,33 +62,33 @@ public final class EventStorePoller {
    * @param localEventIds the ids of those among them that were recorded here
    */
   void poll(Set<UUID> localEventIds) throws SQLException {
-    List<StoredEvent> page;
+    List<StoredEvent> eventPage;
     Optional<Instant> purgedBefore = Optional.empty();
     do {
-      page = reader.after(position, PAGE_SIZE);
-      for (StoredEvent event : page) {
-        position = event.position();
+      eventPage = reader.after(lastEventPosition, PAGE_SIZE);
+      for (StoredEvent event : eventPage) {
+        lastEventPosition = event.position();
         cacheEvent(event, localEventIds.contains(event.content().id()));
         if (event.content().type().equals(PurgedEvents.TYPE)) {
           purgedBefore = PurgedEvents.before(event.content().toDomainEvent());
         }
       }
-    } while (page.size() == PAGE_SIZE);
+    } while (eventPage.size() == PAGE_SIZE);
     if (purgedBefore.isPresent()) {
-      evictPurged(purgedBefore.get());
+      evictPurgedEvents(purgedBefore.get());
     }
   }
 
-  private void evictPurged(Instant before) throws SQLException {
+  private void evictPurgedEvents(Instant before) throws SQLException {
     recent.evictPurged(
         before,
-        ids(reader.before(null, Long.MAX_VALUE, RecentHistory.MAX_EVENTS), EventContent::id),
-        ids(
+        collectIds(reader.before(null, Long.MAX_VALUE, RecentHistory.MAX_EVENTS), EventContent::id),
+        collectIds(
             reader.ofIncidentsBefore(MAX_UUID, RecentHistory.MAX_INCIDENTS),
             event -> Objects.requireNonNull(event.incident())));
   }
 
-  private static Set<UUID> ids(List<StoredEvent> events, Function<EventContent, UUID> id) {
+  private static Set<UUID> collectIds(List<StoredEvent> events, Function<EventContent, UUID> id) {
     return events.stream().map(event -> id.apply(event.content())).collect(Collectors.toSet());
   }
 

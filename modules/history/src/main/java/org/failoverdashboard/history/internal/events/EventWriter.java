@@ -55,7 +55,7 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
   private int dequeuedCount;
 
   /** So many at the head of the journal were kept by an earlier run. */
-  private int previousRunCount;
+  private int previousRunEventCount;
 
   private volatile long unstorableCount;
   private volatile boolean storeAvailable;
@@ -74,7 +74,7 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
     this.poller = poller;
     this.database = database;
     this.journal = journal;
-    this.previousRunCount = journal.size();
+    this.previousRunEventCount = journal.size();
     this.time = time;
   }
 
@@ -98,17 +98,17 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
   /** Writes until it is stopped and nothing waits, or until it is interrupted. */
   @Override
   public void run() {
-    long failures = 0;
+    long failureCount = 0;
     try {
       while (!database.migrated() && !stopping) {
         bufferUntilRetry(RETRY_BACKOFF.initial());
       }
       while (!stopping || queue.waiting() > 0) {
         if (database.migrated() && tryWriteBatch()) {
-          failures = 0;
+          failureCount = 0;
           continue;
         }
-        bufferUntilRetry(RETRY_BACKOFF.delay(++failures));
+        bufferUntilRetry(RETRY_BACKOFF.delay(++failureCount));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -123,18 +123,18 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
   /** Puts into the journal what comes until it is time to try the store again. */
   private void bufferUntilRetry(Duration retryDelay) throws InterruptedException {
     long startNanos = time.nanoTime();
-    Duration left = retryDelay;
+    Duration remainingDelay = retryDelay;
     while (true) {
       if (!batch.isEmpty() && !journal.append(batch)) {
-        time.sleep(left.isPositive() ? left : RETRY_BACKOFF.initial());
+        time.sleep(remainingDelay.isPositive() ? remainingDelay : RETRY_BACKOFF.initial());
         return;
       }
       completeBatch();
-      if (!left.isPositive() || (stopping && queue.waiting() == 0)) {
+      if (!remainingDelay.isPositive() || (stopping && queue.waiting() == 0)) {
         return;
       }
-      batch = toContents(queue.take(BATCH_SIZE, left));
-      left = retryDelay.minusNanos(time.nanoTime() - startNanos);
+      batch = toContents(queue.take(BATCH_SIZE, remainingDelay));
+      remainingDelay = retryDelay.minusNanos(time.nanoTime() - startNanos);
     }
   }
 
@@ -147,10 +147,10 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
       }
       List<EventContent> journaledEvents = journal.oldest(BATCH_SIZE);
       if (!journaledEvents.isEmpty()) {
-        int before = Math.min(previousRunCount, journaledEvents.size());
-        write(journaledEvents, journaledEvents.subList(before, journaledEvents.size()));
+        int previousRunInBatch = Math.min(previousRunEventCount, journaledEvents.size());
+        write(journaledEvents, journaledEvents.subList(previousRunInBatch, journaledEvents.size()));
         journal.removeOldest();
-        previousRunCount -= before;
+        previousRunEventCount -= previousRunInBatch;
         return true;
       }
       if (batch.isEmpty()) {
@@ -188,7 +188,7 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
    */
   private void write(List<EventContent> events, List<EventContent> localEvents)
       throws SQLException {
-    store(events);
+    storeEvents(events);
     poller.poll(localEvents.stream().map(EventContent::id).collect(Collectors.toSet()));
     storeAvailable = true;
     if (!events.isEmpty()) {
@@ -196,7 +196,7 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
     }
   }
 
-  private void store(List<EventContent> events) throws SQLException {
+  private void storeEvents(List<EventContent> events) throws SQLException {
     if (events.isEmpty()) {
       return;
     }

@@ -33,14 +33,14 @@ public final class HashChainVerifier {
   private final ChainAnchorReader anchors;
 
   /** Covers the last link of every stream, in the order of the streams. */
-  private final MessageDigest endsDigest = Sha256.digest();
+  private final MessageDigest streamEndsDigest = Sha256.digest();
 
   private int streamCount;
-  private long events;
+  private long verifiedEventCount;
   private long purgedCount;
-  private int unknownEnds;
-  private int brokenStreams;
-  private @Nullable InvalidEvent first;
+  private int unknownEndCount;
+  private int brokenStreamCount;
+  private @Nullable InvalidEvent firstInvalidEvent;
 
   /** One stream, walked once. */
   private record StreamResult(Link end, long events, @Nullable Break broken) {}
@@ -58,21 +58,21 @@ public final class HashChainVerifier {
   public HashChainReport walk(@Nullable Long maxPosition) throws SQLException {
     boolean hasAnchors = anchors.tableExists();
     long newestPosition = reader.newestPosition();
-    long end = maxPosition == null ? newestPosition : Math.min(maxPosition, newestPosition);
+    long endPosition = maxPosition == null ? newestPosition : Math.min(maxPosition, newestPosition);
     for (String stream : streamNames(hasAnchors)) {
-      verifyStream(stream, end, hasAnchors);
+      verifyStream(stream, endPosition, hasAnchors);
     }
     if (hasAnchors) {
       anchors.findUnrecorded().forEach(this::recordBrokenStream);
     }
     return new HashChainReport(
-        events,
+        verifiedEventCount,
         streamCount,
         purgedCount,
-        unknownEnds,
-        new HashChainCheckpoint(end, HexFormat.of().formatHex(endsDigest.digest())),
-        brokenStreams,
-        first);
+        unknownEndCount,
+        new HashChainCheckpoint(endPosition, HexFormat.of().formatHex(streamEndsDigest.digest())),
+        brokenStreamCount,
+        firstInvalidEvent);
   }
 
   /** Also those of which no event is left, in an order that no server's collation changes. */
@@ -92,7 +92,7 @@ public final class HashChainVerifier {
       anchor = findAnchor(stream, hasAnchors);
       result = verifyFromAnchor(stream, anchor, end);
     }
-    events += result.events();
+    verifiedEventCount += result.events();
     if (result.broken() != null) {
       StoredEvent event = result.broken().event();
       recordBrokenStream(
@@ -107,10 +107,10 @@ public final class HashChainVerifier {
       purgedCount += anchor.end().version();
     }
     if (anchor != null && anchor.position() > end) {
-      unknownEnds++;
+      unknownEndCount++;
     } else if (!result.end().equals(HashChain.START)) {
       String entry = stream + '\0' + result.end().version() + '\0' + result.end().hash() + '\0';
-      endsDigest.update(entry.getBytes(StandardCharsets.UTF_8));
+      streamEndsDigest.update(entry.getBytes(StandardCharsets.UTF_8));
       streamCount++;
     }
   }
@@ -121,27 +121,27 @@ public final class HashChainVerifier {
 
   private StreamResult verifyFromAnchor(String stream, @Nullable Anchor anchor, long end)
       throws SQLException {
-    Link last = anchor == null ? HashChain.START : anchor.end();
+    Link lastLink = anchor == null ? HashChain.START : anchor.end();
     Break firstBreak = null;
     long eventCount = 0;
-    List<StoredEvent> page;
+    List<StoredEvent> eventPage;
     do {
-      page = reader.ofStream(stream, last.version(), end, PAGE_SIZE);
-      for (StoredEvent event : page) {
+      eventPage = reader.ofStream(stream, lastLink.version(), end, PAGE_SIZE);
+      for (StoredEvent event : eventPage) {
         Optional<Break> chainBreak =
-            firstBreak == null ? HashChain.breakAt(last, event) : Optional.empty();
+            firstBreak == null ? HashChain.breakAt(lastLink, event) : Optional.empty();
         firstBreak = chainBreak.orElse(firstBreak);
-        last = new Link(event.version(), event.hash());
+        lastLink = new Link(event.version(), event.hash());
       }
-      eventCount += page.size();
-    } while (page.size() == PAGE_SIZE);
-    return new StreamResult(last, eventCount, firstBreak);
+      eventCount += eventPage.size();
+    } while (eventPage.size() == PAGE_SIZE);
+    return new StreamResult(lastLink, eventCount, firstBreak);
   }
 
   private void recordBrokenStream(InvalidEvent invalidEvent) {
-    brokenStreams++;
-    if (first == null || invalidEvent.position() < first.position()) {
-      first = invalidEvent;
+    brokenStreamCount++;
+    if (firstInvalidEvent == null || invalidEvent.position() < firstInvalidEvent.position()) {
+      firstInvalidEvent = invalidEvent;
     }
   }
 }

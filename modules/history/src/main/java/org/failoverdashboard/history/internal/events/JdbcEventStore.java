@@ -32,7 +32,7 @@ import org.failoverdashboard.history.domain.incidents.IncidentProjection;
  */
 @SingletonBean
 public final class JdbcEventStore implements EventStore {
-  private static final String CLUSTER_DELETED = "inventory.cluster_deleted";
+  private static final String CLUSTER_DELETED_TYPE = "inventory.cluster_deleted";
 
   /** Of a name that was given again, only what began before. Few clusters are ever deleted. */
   private static final String DELETED_CLUSTER_INCIDENTS_SQL =
@@ -104,8 +104,8 @@ public final class JdbcEventStore implements EventStore {
   @Override
   public void append(Connection connection, List<DomainEvent> events) throws SQLException {
     EventAppender.appendTo(connection, events);
-    if (events.stream().anyMatch(event -> event.type().equals(CLUSTER_DELETED))) {
-      appendAll(connection, closingEventsForDeleted(connection));
+    if (events.stream().anyMatch(event -> event.type().equals(CLUSTER_DELETED_TYPE))) {
+      appendClosingEvents(connection, closingEventsForDeleted(connection));
     }
   }
 
@@ -122,12 +122,12 @@ public final class JdbcEventStore implements EventStore {
         connection -> {
           // Hold the lock so that each incident is closed once.
           EventAppender.lock(connection);
-          appendAll(connection, closingEventsForRecovered(connection));
-          appendAll(connection, closingEventsForDeleted(connection));
+          appendClosingEvents(connection, closingEventsForRecovered(connection));
+          appendClosingEvents(connection, closingEventsForDeleted(connection));
         });
   }
 
-  private static void appendAll(Connection connection, List<DomainEvent> closingEvents)
+  private static void appendClosingEvents(Connection connection, List<DomainEvent> closingEvents)
       throws SQLException {
     if (!closingEvents.isEmpty()) {
       EventAppender.appendTo(connection, closingEvents);
@@ -154,17 +154,17 @@ public final class JdbcEventStore implements EventStore {
         connection,
         sql,
         row -> {
-          UUID incident = row.getObject(1, UUID.class);
-          OffsetDateTime timestamp = row.getObject(3, OffsetDateTime.class);
-          Instant endedAt = timestamp == null ? time.now() : timestamp.toInstant();
-          String type = IncidentProjection.type(phase);
+          UUID incidentId = row.getObject(1, UUID.class);
+          OffsetDateTime endTimestamp = row.getObject(3, OffsetDateTime.class);
+          Instant endedAt = endTimestamp == null ? time.now() : endTimestamp.toInstant();
+          String eventType = IncidentProjection.type(phase);
           return new DomainEvent(
               idGenerator.next(),
               row.getString(2),
-              type,
+              eventType,
               endedAt,
               actor,
-              incident,
+              incidentId,
               reason,
               Map.of());
         });

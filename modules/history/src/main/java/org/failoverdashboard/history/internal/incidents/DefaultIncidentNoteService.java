@@ -59,7 +59,7 @@ public final class DefaultIncidentNoteService implements IncidentNoteService {
 
   @Override
   public UUID addNote(UUID incident, @Nullable String text, Actor actor) {
-    return emit(
+    return emitEvent(
         requireIncident(incident),
         NoteEvents.NOTE_ADDED,
         actor,
@@ -76,12 +76,12 @@ public final class DefaultIncidentNoteService implements IncidentNoteService {
     }
     Incident.Assignee before = existingIncident.holder();
     if (before == null || !before.by().equals(actor)) {
-      String from = before == null ? "" : ", taking over from " + before.by().name();
-      emit(
+      String takeoverNote = before == null ? "" : ", taking over from " + before.by().name();
+      emitEvent(
           existingIncident,
           IncidentProjection.ASSIGNED_TYPE,
           actor,
-          actor.name() + " acknowledged the incident" + from,
+          actor.name() + " acknowledged the incident" + takeoverNote,
           Map.of());
     }
   }
@@ -89,7 +89,7 @@ public final class DefaultIncidentNoteService implements IncidentNoteService {
   @Override
   public UUID addFollowUp(UUID incident, FollowUpForm form, Actor actor) {
     Map<String, Object> payload = NoteEvents.followUp(form);
-    return emit(
+    return emitEvent(
         requireIncident(incident),
         NoteEvents.FOLLOW_UP_ADDED,
         actor,
@@ -162,12 +162,12 @@ public final class DefaultIncidentNoteService implements IncidentNoteService {
   }
 
   private void requireOpenFollowUp(UUID incident, UUID followUpId) throws SQLException {
-    boolean open =
+    boolean followUpOpen =
         NoteEvents.followUps(
                 incidentEvents.of(incident).stream().map(RecordedEvent::event).toList())
             .stream()
             .anyMatch(existing -> existing.id().equals(followUpId) && existing.done() == null);
-    if (!open) {
+    if (!followUpOpen) {
       throw new InvalidInputException(
           "follow_up", "must be an open follow-up of the incident, was " + followUpId);
     }
@@ -177,7 +177,7 @@ public final class DefaultIncidentNoteService implements IncidentNoteService {
     return incidentService.incident(id).orElseThrow(() -> new UnknownIncidentException(id));
   }
 
-  private UUID emit(
+  private UUID emitEvent(
       Incident incident, String type, Actor actor, String reason, Map<String, Object> payload) {
     DomainEvent event = createEvent(incident, type, actor, reason, payload);
     eventPublisher.accept(event);
@@ -186,8 +186,8 @@ public final class DefaultIncidentNoteService implements IncidentNoteService {
 
   private DomainEvent createEvent(
       Incident incident, String type, Actor actor, String reason, Map<String, Object> payload) {
-    String stream = DomainEvent.clusterStream(incident.cluster());
+    String streamName = DomainEvent.clusterStream(incident.cluster());
     return new DomainEvent(
-        idGenerator.next(), stream, type, time.now(), actor, incident.id(), reason, payload);
+        idGenerator.next(), streamName, type, time.now(), actor, incident.id(), reason, payload);
   }
 }

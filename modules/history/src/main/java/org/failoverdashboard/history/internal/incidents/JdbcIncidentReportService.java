@@ -29,7 +29,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 /** Builds incident reports from stored events, pending events and samples. */
 public final class JdbcIncidentReportService implements IncidentReportService {
   /** What happened so shortly before and after belongs to the story, too. */
-  private static final Duration TIME_MARGIN = Duration.ofSeconds(30);
+  private static final Duration REPORT_TIME_MARGIN = Duration.ofSeconds(30);
 
   private static final int MAX_CONCURRENT_EVENTS = 1_000;
   private static final int CHART_POINTS = 240;
@@ -82,13 +82,13 @@ public final class JdbcIncidentReportService implements IncidentReportService {
 
   private IncidentReport buildReport(Incident incident, List<RecordedEvent> events)
       throws SQLException {
-    Instant from = incident.startedAt().minus(TIME_MARGIN);
+    Instant windowStart = incident.startedAt().minus(REPORT_TIME_MARGIN);
     Instant to = reportEnd(incident);
-    List<RecordedEvent> concurrentEvents = findConcurrentEvents(incident, events, from, to);
+    List<RecordedEvent> concurrentEvents = findConcurrentEvents(incident, events, windowStart, to);
     ReportProjection projection = ReportProjection.of(events, concurrentEvents);
     return new IncidentReport(
         incident,
-        from,
+        windowStart,
         to,
         projection.timeline(),
         concurrentEvents.size() < MAX_CONCURRENT_EVENTS,
@@ -97,7 +97,7 @@ public final class JdbcIncidentReportService implements IncidentReportService {
         projection.deeds(),
         projection.notes(),
         projection.followUps(),
-        readNodeLags(incident, from, to));
+        readNodeLags(incident, windowStart, to));
   }
 
   /** The old primary may rejoin long after the incident ended. */
@@ -106,8 +106,8 @@ public final class JdbcIncidentReportService implements IncidentReportService {
     if (incident.endedAt() == null) {
       return now;
     }
-    Instant end = incident.phases().getLast().at().plus(TIME_MARGIN);
-    return end.isBefore(now) ? end : now;
+    Instant reportEnd = incident.phases().getLast().at().plus(REPORT_TIME_MARGIN);
+    return reportEnd.isBefore(now) ? reportEnd : now;
   }
 
   private List<RecordedEvent> findConcurrentEvents(

@@ -49,16 +49,16 @@ public final class JdbcIncidentService implements IncidentService {
   @Override
   public List<Incident> page(@Nullable UUID before, int limit) {
     UUID end = upperBound(before);
-    return mergePage(load(() -> reader.ofIncidentsBefore(end, limit)), _ -> true, end, limit);
+    return mergePage(loadEvents(() -> reader.ofIncidentsBefore(end, limit)), _ -> true, end, limit);
   }
 
   @Override
   public List<Incident> pageOf(Set<String> clusters, @Nullable UUID before, int limit) {
     UUID end = upperBound(before);
-    Set<String> streams =
+    Set<String> streamNames =
         clusters.stream().map(DomainEvent::clusterStream).collect(Collectors.toUnmodifiableSet());
     return mergePage(
-        load(() -> reader.ofIncidentsBefore(streams, end, limit)),
+        loadEvents(() -> reader.ofIncidentsBefore(streamNames, end, limit)),
         incident -> clusters.contains(incident.cluster()),
         end,
         limit);
@@ -83,10 +83,10 @@ public final class JdbcIncidentService implements IncidentService {
   public Optional<Incident> incident(UUID id) {
     return recent
         .incident(id)
-        .or(() -> IncidentProjection.project(load(() -> reader.ofIncident(id))));
+        .or(() -> IncidentProjection.project(loadEvents(() -> reader.ofIncident(id))));
   }
 
-  private static List<DomainEvent> load(SqlErrors.Query<List<StoredEvent>> query) {
+  private static List<DomainEvent> loadEvents(SqlErrors.Query<List<StoredEvent>> query) {
     return StoredEvent.toDomainEvents(HistoryUnavailableException.translate(query));
   }
 }

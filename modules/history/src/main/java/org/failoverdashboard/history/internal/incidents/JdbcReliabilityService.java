@@ -53,9 +53,9 @@ public final class JdbcReliabilityService implements ReliabilityService {
   @Override
   public ReliabilityReport between(Instant from, Instant to, @Nullable Double objective) {
     List<Incident> storedIncidents = loadIncidents(from.minus(MAX_INCIDENT_DURATION), to);
-    Map<UUID, Incident> incidents = new HashMap<>();
-    storedIncidents.forEach(incident -> incidents.put(incident.id(), incident));
-    recent.newestIncidents().forEach(incident -> incidents.put(incident.id(), incident));
+    Map<UUID, Incident> incidentsById = new HashMap<>();
+    storedIncidents.forEach(incident -> incidentsById.put(incident.id(), incident));
+    recent.newestIncidents().forEach(incident -> incidentsById.put(incident.id(), incident));
     List<Cluster> clusters = inventory.clusters();
     ReliabilityProjection projection =
         new ReliabilityProjection(
@@ -69,7 +69,7 @@ public final class JdbcReliabilityService implements ReliabilityService {
         to,
         storedIncidents.size() < MAX_INCIDENTS,
         projection.of(
-            clusters.stream().map(Cluster::name).toList(), List.copyOf(incidents.values())));
+            clusters.stream().map(Cluster::name).toList(), List.copyOf(incidentsById.values())));
   }
 
   /** The default's for one that was deleted. */

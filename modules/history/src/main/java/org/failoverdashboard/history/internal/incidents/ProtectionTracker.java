@@ -65,13 +65,13 @@ public final class ProtectionTracker {
           .flatMap(latestReadiness -> ProtectionRule.endOfWait(incident, cluster, latestReadiness));
     }
     // Just after startup, an existing cluster has no view either.
-    boolean exists =
+    boolean clusterExists =
         Sql.one(
             controlDatabase,
             "select exists (select from cluster where name = ?)",
             row -> row.getBoolean(1),
             incident.cluster());
-    return exists ? Optional.empty() : Optional.of("the cluster was deleted");
+    return clusterExists ? Optional.empty() : Optional.of("the cluster was deleted");
   }
 
   /** The SQL function {@code incident_awaits_closure} reads the payload. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads recorded cluster views from the event store. */
 @SingletonBean
 public final class ClusterViewReader {
-  private static final String TYPE_CONDITION = "type = 'cluster.view_changed'";
+  private static final String VIEW_TYPE_CONDITION = "type = 'cluster.view_changed'";
 
   /** Every stream and observer, without a look at the events between. */
   private static final String SERIES_CTE =
@@ -72,14 +72,14 @@ public final class ClusterViewReader {
    */
   List<StoredEvent> lastViews(@Nullable String stream, Instant instant) throws SQLException {
     return stream == null
-        ? read(expandSql(SERIES_CTE + LAST_VIEWS_SQL, "true"), instant)
-        : read(expandSql(SERIES_CTE + LAST_VIEWS_SQL, "stream = ?"), stream, stream, instant);
+        ? readEvents(expandSql(SERIES_CTE + LAST_VIEWS_SQL, "true"), instant)
+        : readEvents(expandSql(SERIES_CTE + LAST_VIEWS_SQL, "stream = ?"), stream, stream, instant);
   }
 
   /** The views of one observer between two moments, oldest first. */
   List<StoredEvent> viewsBetween(
       String stream, String instanceName, Instant from, Instant to, int limit) throws SQLException {
-    return read(expandSql(VIEWS_BETWEEN_SQL, "true"), stream, instanceName, from, to, limit);
+    return readEvents(expandSql(VIEWS_BETWEEN_SQL, "true"), stream, instanceName, from, to, limit);
   }
 
   /** How many changes each observer saw between two moments, of all that ever had a view. */
@@ -100,7 +100,7 @@ public final class ClusterViewReader {
   /** What the leader decided about a cluster in trouble between two moments, oldest first. */
   List<StoredEvent> decisionsBetween(String stream, Instant from, Instant to, int limit)
       throws SQLException {
-    return read(
+    return readEvents(
         EventReader.SELECT_SQL
             + "where type = 'cluster.considered' and stream = ? and at >= ? and at <= ?"
             + " order by at, position limit ?",
@@ -112,7 +112,7 @@ public final class ClusterViewReader {
 
   /** Returns the recorded decisions since that time, newest first. */
   List<StoredEvent> latestDecisions(String stream, Instant since, int limit) throws SQLException {
-    return read(
+    return readEvents(
         EventReader.SELECT_SQL
             + "where type = 'cluster.considered' and stream = ? and at >= ?"
             + " order by at desc, position desc limit ?",
@@ -127,9 +127,9 @@ public final class ClusterViewReader {
    */
   Optional<Instant> historyStart() throws SQLException {
     Optional<Instant> firstRecordedAt =
-        read(FIRST_VIEW_SQL).stream().map(event -> event.content().at()).findFirst();
-    Instant cutoff = retentionCutoff();
-    return firstRecordedAt.map(first -> first.isBefore(cutoff) ? cutoff : first);
+        readEvents(FIRST_VIEW_SQL).stream().map(event -> event.content().at()).findFirst();
+    Instant retentionCutoff = retentionCutoff();
+    return firstRecordedAt.map(first -> first.isBefore(retentionCutoff) ? retentionCutoff : first);
   }
 
   private Instant retentionCutoff() throws SQLException {
@@ -139,7 +139,7 @@ public final class ClusterViewReader {
 
   /** Of events of a type the last at or before the moment, of each stream. */
   List<StoredEvent> lastEventsOfType(String type, Instant instant) throws SQLException {
-    return read(
+    return readEvents(
         EventReader.SELECT_SQL
             + "where type = ? and at <= ? and position in"
             + " (select max(position) from event where type = ? and at <= ? group by stream)",
@@ -151,7 +151,7 @@ public final class ClusterViewReader {
 
   /** Events of these types after a moment, newest first. */
   List<StoredEvent> eventsSince(List<String> types, Instant instant) throws SQLException {
-    return read(
+    return readEvents(
         EventReader.SELECT_SQL + "where type = any (?::text[]) and at > ? order by position desc",
         types.toArray(String[]::new),
         instant);
@@ -160,11 +160,11 @@ public final class ClusterViewReader {
   private static String expandSql(String template, String streamCondition) {
     return template
         .replace("{select}", EventReader.SELECT_SQL)
-        .replace("{type}", TYPE_CONDITION)
+        .replace("{type}", VIEW_TYPE_CONDITION)
         .replace("{ours}", streamCondition);
   }
 
-  private List<StoredEvent> read(String sql, Object... parameters) throws SQLException {
+  private List<StoredEvent> readEvents(String sql, Object... parameters) throws SQLException {
     return Sql.list(controlDatabase, sql, EventReader::event, parameters);
   }
 }

@@ -44,17 +44,17 @@ public final class ClusterViewRecorder {
 
   /** Returns at once. Of one cluster called in the order in which its views were made. */
   public void changed(ClusterViewChanged changed) {
-    changes.changed(changed.view(), changed.at(), time.nanoTime()).ifPresent(this::record);
+    changes.changed(changed.view(), changed.at(), time.nanoTime()).ifPresent(this::recordView);
   }
 
   /** Records what waited, since more changed than may be written at once. */
   public void catchUp() {
     Set<ClusterId> monitoredClusters =
         live.clusters().stream().map(ClusterView::id).collect(Collectors.toSet());
-    changes.due(monitoredClusters, time.nanoTime()).forEach(this::record);
+    changes.due(monitoredClusters, time.nanoTime()).forEach(this::recordView);
   }
 
-  private void record(ViewChangeThrottle.Seen seen) {
+  private void recordView(ViewChangeThrottle.Seen seen) {
     ClusterView view = seen.view();
     recorder.record(
         new DomainEvent(

@@ -71,11 +71,11 @@ public final class InventoryReplay {
 
   private static InventoryStates replayEvents(Connection connection) throws SQLException {
     InventoryStates states = new InventoryStates();
-    Set<String> types = new HashSet<>(InventoryProjection.types());
-    types.add(RetentionSnapshot.TYPE);
+    Set<String> eventTypes = new HashSet<>(InventoryProjection.types());
+    eventTypes.add(RetentionSnapshot.TYPE);
     try (PreparedStatement statement = connection.prepareStatement(EVENTS_SQL)) {
       statement.setFetchSize(PAGE_SIZE);
-      statement.setArray(1, connection.createArrayOf("text", types.toArray()));
+      statement.setArray(1, connection.createArrayOf("text", eventTypes.toArray()));
       statement.setString(2, RetentionSnapshot.TYPE);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {

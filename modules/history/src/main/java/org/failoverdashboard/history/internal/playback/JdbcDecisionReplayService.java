@@ -35,7 +35,7 @@ public final class JdbcDecisionReplayService implements DecisionReplayService {
       List<StoredEvent> events =
           reader.decisionsBetween(DomainEvent.viewStream(cluster), from, to, MAX_DECISIONS + 1);
       return DecisionReplayer.redecide(
-          deserializeLazily(withinLimit(events)),
+          deserializeLazily(limitDecisions(events)),
           policyChange,
           from,
           to,
@@ -49,11 +49,11 @@ public final class JdbcDecisionReplayService implements DecisionReplayService {
       List<StoredEvent> events =
           reader.latestDecisions(DomainEvent.viewStream(cluster), since, MAX_DECISIONS + 1);
       return ProfileReplay.compare(
-          deserializeLazily(withinLimit(events).reversed()), events.size() <= MAX_DECISIONS);
+          deserializeLazily(limitDecisions(events).reversed()), events.size() <= MAX_DECISIONS);
     });
   }
 
-  private static List<StoredEvent> withinLimit(List<StoredEvent> events) {
+  private static List<StoredEvent> limitDecisions(List<StoredEvent> events) {
     return events.subList(0, Math.min(MAX_DECISIONS, events.size()));
   }
 

@@ -107,15 +107,15 @@ public final class JdbcPointInTimeService implements PointInTimeService {
 
   @Override
   public Optional<ClusterPlayback> playback(String name, Instant from, Instant to) {
-    String stream = DomainEvent.viewStream(name);
+    String streamName = DomainEvent.viewStream(name);
     return queryLimiter.with(() -> {
       Instant now = time.now();
-      Instant end = to.isAfter(now) ? now : to;
-      requireWithinHistory(from, end);
-      Optional<String> instanceName = selectInstance(stream, from, end);
+      Instant effectiveEnd = to.isAfter(now) ? now : to;
+      requireWithinHistory(from, effectiveEnd);
+      Optional<String> instanceName = selectInstance(streamName, from, effectiveEnd);
       return instanceName.isEmpty()
           ? Optional.empty()
-          : Optional.of(buildPlayback(stream, instanceName.get(), from, end));
+          : Optional.of(buildPlayback(streamName, instanceName.get(), from, effectiveEnd));
     });
   }
 
@@ -135,22 +135,22 @@ public final class JdbcPointInTimeService implements PointInTimeService {
         && (localChangeCount > 0 || monitoringInstances.contains(localInstance))) {
       return Optional.of(localInstance);
     }
-    Comparator<Map.Entry<String, Long>> preference =
+    Comparator<Map.Entry<String, Long>> instancePreference =
         Map.Entry.<String, Long>comparingByValue()
             .thenComparing(entry -> monitoringInstances.contains(entry.getKey()))
             .thenComparing(entry -> entry.getKey().equals(localInstance));
-    return changeCounts.entrySet().stream().max(preference).map(Map.Entry::getKey);
+    return changeCounts.entrySet().stream().max(instancePreference).map(Map.Entry::getKey);
   }
 
   private ClusterPlayback buildPlayback(
       String stream, String instanceName, Instant from, Instant to) throws SQLException {
-    Stream<StoredEvent> before =
+    Stream<StoredEvent> initialViews =
         views.lastViews(stream, from).stream()
             .filter(event -> event.content().actor().name().equals(instanceName));
     List<StoredEvent> viewChanges =
         views.viewsBetween(stream, instanceName, from, to, MAX_FRAMES + 1);
     List<PastCluster> frames =
-        Stream.concat(before, viewChanges.stream().limit(MAX_FRAMES))
+        Stream.concat(initialViews, viewChanges.stream().limit(MAX_FRAMES))
             .map(event -> ViewEvents.read(event.content().toDomainEvent()))
             .toList();
     List<Chart> nodeCharts =
@@ -181,11 +181,11 @@ public final class JdbcPointInTimeService implements PointInTimeService {
 
   private Map<String, Instant> lastEventTimesByName(String type, Instant instant)
       throws SQLException {
-    Map<String, Instant> last = new HashMap<>();
+    Map<String, Instant> lastEventTimes = new HashMap<>();
     for (DomainEvent event : toDomainEvents(views.lastEventsOfType(type, instant))) {
-      last.put(Objects.toString(event.payload().get("name"), ""), event.at());
+      lastEventTimes.put(Objects.toString(event.payload().get("name"), ""), event.at());
     }
-    return last;
+    return lastEventTimes;
   }
 
   /** As far as each had come by then. */

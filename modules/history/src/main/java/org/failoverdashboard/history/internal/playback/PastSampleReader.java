@@ -69,31 +69,31 @@ public final class PastSampleReader {
   Map<Series, SampledMetrics> metricsAt(
       Collection<PastCluster> clusters, Instant instant, Instant now) throws SQLException {
     SampleResolution level = resolutionAt(instant, now);
-    Map<Series, SampledMetrics> metrics = new HashMap<>();
+    Map<Series, SampledMetrics> metricsBySeries = new HashMap<>();
     try (Connection connection = controlDatabase.getConnection()) {
       Sql.each(
           connection,
           level == SampleResolution.RAW ? RAW_SQL : ROLLUP_SQL.replace("{level}", level.table()),
           row ->
-              metrics.put(
+              metricsBySeries.put(
                   new Series(row.getString("observer"), row.getString("node_id")), toMetrics(row)),
           lowerBound(level, instant),
           instant,
           connection.createArrayOf("uuid", nodeIds(clusters)));
     }
-    return metrics;
+    return metricsBySeries;
   }
 
   /** Who took samples of nodes of these clusters between two moments. */
   Set<String> monitoringInstances(
       Collection<PastCluster> clusters, Instant from, Instant to, Instant now) throws SQLException {
     SampleResolution level = resolutionAt(from, now);
-    Instant after = level == SampleResolution.RAW ? from : lowerBound(level, from);
+    Instant windowStart = level == SampleResolution.RAW ? from : lowerBound(level, from);
     String sql = MONITORING_INSTANCES_SQL.replace("{level}", level.table());
     try (Connection connection = controlDatabase.getConnection()) {
       Array nodeIds = connection.createArrayOf("uuid", nodeIds(clusters));
       return new HashSet<>(
-          Sql.list(connection, sql, row -> row.getString("observer"), nodeIds, after, to));
+          Sql.list(connection, sql, row -> row.getString("observer"), nodeIds, windowStart, to));
     }
   }
 

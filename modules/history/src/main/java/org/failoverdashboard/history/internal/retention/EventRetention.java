@@ -45,11 +45,11 @@ public final class EventRetention {
   /** Of a backlog the rest goes the next time. */
   private static final int MAX_BATCHES = 20;
 
-  private static final String CHANGES_SQL =
+  private static final String INVENTORY_CHANGES_SQL =
       EventReader.SELECT_SQL
           + "where stream = ? and version <= ? and type = any (?::text[]) order by version";
 
-  private static final String SNAPSHOT_SQL =
+  private static final String LAST_SNAPSHOT_SQL =
       EventReader.SELECT_SQL
           + "where type = ? and payload->>'stream' = ? order by position desc limit 1";
 
@@ -79,41 +79,41 @@ public final class EventRetention {
 
   /** How many events went. */
   public long purge() throws SQLException {
-    long events = 0;
-    for (int batch = 0; batch < MAX_BATCHES; batch++) {
+    long totalPurged = 0;
+    for (int batchIndex = 0; batchIndex < MAX_BATCHES; batchIndex++) {
       long purgedCount = Transactions.call(controlDatabase, this::purgeBatch);
       if (purgedCount == 0) {
         break;
       }
-      events += purgedCount;
+      totalPurged += purgedCount;
     }
-    if (events > 0) {
-      LOG.log(Level.INFO, "Retention deleted {0} expired events", events);
+    if (totalPurged > 0) {
+      LOG.log(Level.INFO, "Retention deleted {0} expired events", totalPurged);
     }
-    return events;
+    return totalPurged;
   }
 
   private long purgeBatch(Connection connection) throws SQLException {
     String sql = "select * from retire_events(?)";
     List<ExpiredStream> expired =
         Sql.list(connection, sql, EventRetention::toExpiredStream, BATCH_SIZE);
-    List<PurgedEvents> streams = expired.stream().map(ExpiredStream::events).toList();
-    if (!streams.isEmpty()) {
-      EventAppender.appendTo(connection, toEvents(expired.getLast().before(), streams));
+    List<PurgedEvents> purgedStreams = expired.stream().map(ExpiredStream::events).toList();
+    if (!purgedStreams.isEmpty()) {
+      EventAppender.appendTo(connection, toEvents(expired.getLast().before(), purgedStreams));
     }
-    return streams.stream().mapToLong(PurgedEvents::events).sum();
+    return purgedStreams.stream().mapToLong(PurgedEvents::events).sum();
   }
 
-  private List<DomainEvent> toEvents(Instant before, List<PurgedEvents> streams)
+  private List<DomainEvent> toEvents(Instant before, List<PurgedEvents> purgedStreams)
       throws SQLException {
     List<DomainEvent> events = new ArrayList<>();
-    for (PurgedEvents purged : streams) {
+    for (PurgedEvents purged : purgedStreams) {
       // By another connection, which sees what this transaction deleted until it is committed.
       snapshotAt(purged.stream(), purged.end().version())
           .ifPresent(
               snapshot -> events.add(snapshot.toEvent(idGenerator.next(), time.now(), actor)));
     }
-    events.add(PurgedEvents.toEvent(idGenerator.next(), time.now(), actor, before, streams));
+    events.add(PurgedEvents.toEvent(idGenerator.next(), time.now(), actor, before, purgedStreams));
     return events;
   }
 
@@ -125,20 +125,20 @@ public final class EventRetention {
 
   /** Empty when no event up to that version, of those that are there, changed anything. */
   private Optional<RetentionSnapshot> snapshotAt(String stream, long version) throws SQLException {
-    String[] types = InventoryProjection.types().toArray(String[]::new);
-    List<StoredEvent> changes = reader.read(CHANGES_SQL, stream, version, types);
+    String[] eventTypes = InventoryProjection.types().toArray(String[]::new);
+    List<StoredEvent> changes = reader.read(INVENTORY_CHANGES_SQL, stream, version, eventTypes);
     if (changes.isEmpty()) {
       return Optional.empty();
     }
-    Map<String, Object> state = lastSnapshotState(stream);
+    Map<String, Object> snapshotState = lastSnapshotState(stream);
     for (StoredEvent change : changes) {
-      state = InventoryProjection.after(state, change.content().toDomainEvent());
+      snapshotState = InventoryProjection.after(snapshotState, change.content().toDomainEvent());
     }
-    return Optional.of(new RetentionSnapshot(stream, state));
+    return Optional.of(new RetentionSnapshot(stream, snapshotState));
   }
 
   private @Nullable Map<String, Object> lastSnapshotState(String stream) throws SQLException {
-    return reader.read(SNAPSHOT_SQL, RetentionSnapshot.TYPE, stream).stream()
+    return reader.read(LAST_SNAPSHOT_SQL, RetentionSnapshot.TYPE, stream).stream()
         .flatMap(event -> RetentionSnapshot.of(event.content().toDomainEvent()).stream())
         .map(RetentionSnapshot::state)
         .findFirst()

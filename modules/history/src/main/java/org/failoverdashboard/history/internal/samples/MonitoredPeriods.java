@@ -30,7 +30,7 @@ public final class MonitoredPeriods {
       where observer = ? and started_at <= ? and ended_at >= ?
       """;
 
-  private static final String INSERT_SQL =
+  private static final String INSERT_PERIOD_SQL =
       """
       insert into monitored_period (observer, started_at, ended_at) values (?, ?, ?)
       on conflict do nothing
@@ -57,7 +57,7 @@ public final class MonitoredPeriods {
       Instant from = period.from();
       if (Sql.update(connection, EXTEND_SQL, period.to(), instanceName, from, from.minus(MAX_GAP))
           == 0) {
-        Sql.update(connection, INSERT_SQL, instanceName, from, period.to());
+        Sql.update(connection, INSERT_PERIOD_SQL, instanceName, from, period.to());
       }
     }
   }
@@ -77,22 +77,22 @@ public final class MonitoredPeriods {
                   return new Range(
                       Sql.instant(row, "started_at"), end.plus(MAX_GAP).isAfter(now) ? now : end);
                 }));
-    Map<String, List<Range>> lifetimes = readLifetimes(database);
+    Map<String, List<Range>> lifetimesByStream = readLifetimes(database);
     return cluster -> {
-      List<Range> lifetime = lifetimes.get(DomainEvent.clusterStream(cluster));
+      List<Range> lifetime = lifetimesByStream.get(DomainEvent.clusterStream(cluster));
       return lifetime == null ? uptime : uptime.intersect(new TimeRanges(lifetime));
     };
   }
 
   /** A name can be reused, and retention may have deleted the event of its first creation. */
   private static Map<String, List<Range>> readLifetimes(DataSource database) throws SQLException {
-    Map<String, List<Range>> byStream = new HashMap<>();
+    Map<String, List<Range>> lifetimesByStream = new HashMap<>();
     Sql.each(
         database,
         INVENTORY_CHANGES_SQL,
         row -> {
           List<Range> ranges =
-              byStream.computeIfAbsent(row.getString("stream"), _ -> new ArrayList<>());
+              lifetimesByStream.computeIfAbsent(row.getString("stream"), _ -> new ArrayList<>());
           Instant changedAt = Sql.instant(row, "at");
           if (row.getBoolean("created")) {
             ranges.add(new Range(changedAt, Instant.MAX));
@@ -101,6 +101,6 @@ public final class MonitoredPeriods {
                 new Range(ranges.isEmpty() ? Instant.MIN : ranges.removeLast().from(), changedAt));
           }
         });
-    return byStream;
+    return lifetimesByStream;
   }
 }

@@ -68,14 +68,14 @@ public final class SampleMaintenance {
 
   /** Drops what is kept no longer; the names of what was dropped. */
   public List<String> dropExpired() throws SQLException {
-    Instant neededSince = oldestNeededSampleTime();
+    Instant oldestNeeded = oldestNeededSampleTime();
     Instant now = time.now();
     List<String> droppedPartitions = new ArrayList<>();
     for (SampleResolution level : SampleResolution.values()) {
       Instant retentionCutoff = retentionPolicy.keptSince(level, now);
       droppedPartitions.addAll(
           partitions.dropBefore(
-              level, retentionCutoff.isBefore(neededSince) ? retentionCutoff : neededSince));
+              level, retentionCutoff.isBefore(oldestNeeded) ? retentionCutoff : oldestNeeded));
     }
     if (!droppedPartitions.isEmpty()) {
       LOG.log(Level.INFO, "Dropped expired sample partitions: {0}", droppedPartitions);
@@ -85,14 +85,14 @@ public final class SampleMaintenance {
 
   private Instant oldestNeededSampleTime() throws SQLException {
     return Stream.concat(
-            incidentService.running().stream().map(Incident::startedAt), oldestOpenIncident())
+            incidentService.running().stream().map(Incident::startedAt), oldestOpenIncidentTime())
         .map(start -> start.minus(INCIDENT_MARGIN))
         .min(Instant::compareTo)
         .orElse(Instant.MAX);
   }
 
   /** Reads the database, because old open incidents may not be in memory. */
-  private Stream<Instant> oldestOpenIncident() throws SQLException {
+  private Stream<Instant> oldestOpenIncidentTime() throws SQLException {
     String sql = "select min(told_at) from open_incident";
     return Sql.one(controlDatabase, sql, row -> Stream.ofNullable(Sql.instantOrNull(row, "min")));
   }

@@ -44,11 +44,11 @@ public final class SamplePartitions {
 
   /** A statement that makes what these samples need. */
   static String createPartitionsSql(List<NodeSample> samples) {
-    Instant first = samples.getFirst().at();
-    Instant last = samples.getLast().at();
-    return Duration.between(first, last).abs().compareTo(MAX_BATCH_SPAN) > 0
+    Instant firstSampleTime = samples.getFirst().at();
+    Instant lastSampleTime = samples.getLast().at();
+    return Duration.between(firstSampleTime, lastSampleTime).abs().compareTo(MAX_BATCH_SPAN) > 0
         ? "select 1"
         : "select make_sample_partitions('sample', least('%s'::timestamptz, '%s'), greatest('%s'::timestamptz, '%s'))"
-            .formatted(first, last, first, last);
+            .formatted(firstSampleTime, lastSampleTime, firstSampleTime, lastSampleTime);
   }
 }

@@ -43,9 +43,9 @@ public final class SampleQueue {
   List<NodeSample> take(int limit, Duration timeout) throws InterruptedException {
     lock.lockInterruptibly();
     try {
-      long nanos = timeout.toNanos();
-      while (samples.isEmpty() && nanos > 0) {
-        nanos = notEmpty.awaitNanos(nanos);
+      long timeoutNanos = timeout.toNanos();
+      while (samples.isEmpty() && timeoutNanos > 0) {
+        timeoutNanos = notEmpty.awaitNanos(timeoutNanos);
       }
       List<NodeSample> batch = new ArrayList<>(Math.min(limit, samples.size()));
       while (batch.size() < limit && !samples.isEmpty()) {

@@ -110,10 +110,10 @@ public final class SampleRollup {
         returning at\
         """
             .formatted(GRACE_PERIOD);
-    String name = level == SampleResolution.HOUR ? "hour" : "minute";
-    String width = level.width().toSeconds() + " seconds";
+    String levelName = level == SampleResolution.HOUR ? "hour" : "minute";
+    String bucketWidth = level.width().toSeconds() + " seconds";
     return Optional.ofNullable(
-        Sql.first(connection, sql, row -> Sql.instant(row, "at"), name, width));
+        Sql.first(connection, sql, row -> Sql.instant(row, "at"), levelName, bucketWidth));
   }
 
   private static String joinPerMetric(String sqlTemplate) {

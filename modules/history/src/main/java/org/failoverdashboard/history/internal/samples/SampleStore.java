@@ -86,7 +86,7 @@ public final class SampleStore {
           connection -> {
             loadSeriesIds(connection, samples);
             Sql.execute(connection, before.toArray(String[]::new));
-            copy(connection, copySql, SampleCopy.formatLines(samples, seriesIds));
+            copyRows(connection, copySql, SampleCopy.formatLines(samples, seriesIds));
             Sql.execute(connection, after.toArray(String[]::new));
             MonitoredPeriods.record(connection, instanceName, samples);
             markDue(connection, samples);
@@ -97,7 +97,7 @@ public final class SampleStore {
     }
   }
 
-  private static void copy(Connection connection, String copySql, byte[] lines)
+  private static void copyRows(Connection connection, String copySql, byte[] lines)
       throws SQLException {
     try (InputStream in = new ByteArrayInputStream(lines)) {
       connection.unwrap(PGConnection.class).getCopyAPI().copyIn(copySql, in);
@@ -153,35 +153,35 @@ public final class SampleStore {
     private SampleCopy() {}
 
     static byte[] formatLines(List<NodeSample> samples, Map<NodeId, Integer> seriesIds) {
-      StringBuilder lines = new StringBuilder(samples.size() * 64);
+      StringBuilder copyLines = new StringBuilder(samples.size() * 64);
       for (NodeSample sample : samples) {
-        appendLine(lines, sample, String.valueOf(seriesIds.get(sample.node())));
+        appendLine(copyLines, sample, String.valueOf(seriesIds.get(sample.node())));
       }
-      return lines.toString().getBytes(StandardCharsets.US_ASCII);
+      return copyLines.toString().getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static void appendLine(StringBuilder lines, NodeSample sample, String seriesId) {
+    private static void appendLine(StringBuilder copyLines, NodeSample sample, String seriesId) {
       Instant sampledAt = sample.at();
-      lines.append(sampledAt).append('\t');
-      lines.append(formatNullable(sample.lagBytes())).append('\t');
-      lines.append(formatNullable(sample.walRate())).append('\t');
-      lines.append(seriesId).append('\t');
-      lines.append(formatReal(sample.lagMs())).append('\t');
-      lines.append(formatReal(sample.latencyMs())).append('\t');
-      lines.append(formatReal(sample.commitMs())).append('\t');
-      appendLagStages(lines, sample.lagStages());
-      lines.append(sample.available() ? 't' : 'f').append('\n');
+      copyLines.append(sampledAt).append('\t');
+      copyLines.append(formatNullable(sample.lagBytes())).append('\t');
+      copyLines.append(formatNullable(sample.walRate())).append('\t');
+      copyLines.append(seriesId).append('\t');
+      copyLines.append(formatReal(sample.lagMs())).append('\t');
+      copyLines.append(formatReal(sample.latencyMs())).append('\t');
+      copyLines.append(formatReal(sample.commitMs())).append('\t');
+      appendLagStages(copyLines, sample.lagStages());
+      copyLines.append(sample.available() ? 't' : 'f').append('\n');
     }
 
-    private static void appendLagStages(StringBuilder lines, @Nullable LagStages stages) {
+    private static void appendLagStages(StringBuilder copyLines, @Nullable LagStages stages) {
       if (stages == null) {
-        lines.repeat(NULL_MARKER + '\t', 4);
+        copyLines.repeat(NULL_MARKER + '\t', 4);
         return;
       }
-      lines.append(stages.sendBytes()).append('\t');
-      lines.append(stages.writeBytes()).append('\t');
-      lines.append(stages.flushBytes()).append('\t');
-      lines.append(stages.replayBytes()).append('\t');
+      copyLines.append(stages.sendBytes()).append('\t');
+      copyLines.append(stages.writeBytes()).append('\t');
+      copyLines.append(stages.flushBytes()).append('\t');
+      copyLines.append(stages.replayBytes()).append('\t');
     }
 
     private static String formatNullable(@Nullable Object value) {

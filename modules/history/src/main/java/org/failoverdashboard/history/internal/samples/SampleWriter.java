@@ -34,7 +34,7 @@ public final class SampleWriter implements Runnable, SampleBacklog {
   private final Time time;
 
   private List<NodeSample> batch = List.of();
-  private boolean attempted;
+  private boolean batchAttempted;
 
   /** Whether a partition is known to be there: those of a new installation are made meanwhile. */
   private boolean partitionsCreated;
@@ -103,7 +103,7 @@ public final class SampleWriter implements Runnable, SampleBacklog {
     if (batch.isEmpty()) {
       batch = queue.take(BATCH_SIZE, timeout);
       dequeuedCount = batch.size();
-      attempted = false;
+      batchAttempted = false;
     }
   }
 
@@ -132,12 +132,12 @@ public final class SampleWriter implements Runnable, SampleBacklog {
     if (batch.isEmpty()) {
       return;
     }
-    if (attempted || !partitionsCreated) {
+    if (batchAttempted || !partitionsCreated) {
       retryStore(batch);
       partitionsCreated = true;
       return;
     }
-    attempted = true;
+    batchAttempted = true;
     store.append(batch);
   }
 

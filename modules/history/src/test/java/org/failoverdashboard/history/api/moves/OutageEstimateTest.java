@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class OutageEstimateTest {
   @Test
-  void estimatesMedianOfClusterIncidents() {
+  void estimatesOutageAsMedianOfClusterIncidents() {
     List<Incident> incidents =
         List.of(
             incident("orders", 900L),

@@ -68,7 +68,7 @@ class RegionFailureDetectorTest {
   }
 
   @Test
-  void ignoresSingleLateOrRecoveredFailures() {
+  void singleLateOrRecoveredFailuresAreNoRegionFailure() {
     assertThat(detectLosses(failoverIncident("a", "eu-1", 0, 9))).isEmpty();
     assertThat(
             detectLosses(

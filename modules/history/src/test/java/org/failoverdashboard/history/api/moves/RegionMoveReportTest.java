@@ -62,7 +62,7 @@ class RegionMoveReportTest {
 
   /** Whoever promoted a node died before it told of that, and another observer went on. */
   @Test
-  void unmeasuredOutageIsNotCountedAsZero() {
+  void unmeasuredOutageIsNotCountedAsZeroDuration() {
     Incident failover = RegionFailureDetectorTest.failoverIncident("stock", "eu", 60_000, 200);
     Incident unmeasuredIncident =
         new Incident(

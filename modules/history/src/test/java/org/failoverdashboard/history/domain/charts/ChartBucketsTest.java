@@ -49,7 +49,7 @@ class ChartBucketsTest {
   }
 
   @Test
-  void rollupsAreWeightedByCountAndKeepHighestPercentile() {
+  void rollupsAreWeightedBySampleCountAndKeepHighestPercentile() {
     BandSum band = rollupBuckets.at(FROM).band(LATENCY_INDEX);
     band.add(3, 1, 5, 9, 4.5);
     band.add(11);

@@ -23,7 +23,7 @@ class LagOnsetFinderTest {
   private final Map<Instant, Optional<Double>> delays = new TreeMap<>();
 
   @Test
-  void onsetFollowsLastMinuteWithoutLag() {
+  void lagOnsetIsAfterLastMinuteWithoutLag() {
     setDelayForMinutes(600, 400, 5.0);
     setDelayForMinutes(400, 0, 20_000.0);
 
@@ -56,7 +56,7 @@ class LagOnsetFinderTest {
   }
 
   @Test
-  void flagsOnsetLimitedByRetention() {
+  void flagsLagOnsetOlderThanRetainedSamples() {
     setDelayForMinutes(60 * 24 * 10, 0, 20_000.0);
 
     assertThat(findOnset()).contains(new LagOnset(minutesAgo(60 * 24 * 10), true));

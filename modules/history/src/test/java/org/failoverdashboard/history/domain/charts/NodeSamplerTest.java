@@ -63,7 +63,7 @@ class NodeSamplerTest {
   }
 
   @Test
-  void onlyPrimaryHasCommitTime() {
+  void onlyPrimarySamplesIncludeCommitLatency() {
     ClusterView cluster = cluster(node(NodeState.STREAMING, 1, null));
     ClusterView other =
         new ClusterView(

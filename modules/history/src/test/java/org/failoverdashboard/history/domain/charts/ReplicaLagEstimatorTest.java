@@ -43,7 +43,7 @@ class ReplicaLagEstimatorTest {
   }
 
   @Test
-  void evictsOldestPositions() {
+  void evictsOldestPrimaryWalPositions() {
     for (int i = 1; i <= 4; i++) {
       replicaLagEstimator.primaryAt(i * SECOND_NANOS, 100 * i);
     }

@@ -20,7 +20,7 @@ class SampleRetentionPolicyTest {
     "P6D, 100, HOUR",
     "P90D, 1000, HOUR"
   })
-  void selectsCoarsestResolutionWithRowPerPoint(
+  void selectsCoarsestResolutionWithOneRowPerChartPoint(
       Duration range, int points, SampleResolution level) {
     assertThat(SampleRetentionPolicy.DEFAULT.resolutionFor(NOW.minus(range), NOW, points, NOW))
         .isEqualTo(level);

@@ -33,7 +33,7 @@ class EventContentTest {
   }
 
   @Test
-  void operationCausesIncidentAndIncidentCausesItsEvents() {
+  void incidentReferencesOperationAndEventsReferenceIncidentAsCause() {
     UUID operationId = events.nextId();
     UUID incident = events.nextId();
     Map<String, Object> payload = Map.of("operation", operationId.toString());

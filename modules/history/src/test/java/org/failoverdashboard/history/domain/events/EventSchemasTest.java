@@ -51,7 +51,7 @@ class EventSchemasTest {
   }
 
   @Test
-  void rejectsGapInVersions() {
+  void rejectsGapInUpcasterVersions() {
     assertThatThrownBy(
             () -> new EventSchemas(List.of(new Upcaster("lag.seen", 2, oldPayload -> oldPayload))))
         .isInstanceOf(IllegalArgumentException.class)

@@ -65,7 +65,7 @@ class EventVersionsTest {
   }
 
   @Test
-  void oldEventsProduceTheSameIncident() {
+  void eventsOfEarlierReleasesProduceUnchangedIncident() {
     Incident incident = IncidentProjection.project(events()).orElseThrow();
 
     assertThat(incident.kind()).isEqualTo(Incident.Kind.FAILOVER);
@@ -77,7 +77,7 @@ class EventVersionsTest {
   }
 
   @Test
-  void oldEventsProduceTheSameReport() {
+  void eventsOfEarlierReleasesProduceUnchangedReport() {
     List<RecordedEvent> incidentEvents = samples.stream().map(StoredEvent::recorded).toList();
     ReportProjection report = ReportProjection.of(incidentEvents, List.of());
 
@@ -91,7 +91,7 @@ class EventVersionsTest {
   }
 
   @Test
-  void oldEventsProduceTheSameView() {
+  void eventsOfEarlierReleasesProduceUnchangedClusterView() {
     PastCluster view = ViewEvents.read(events().getLast());
 
     assertThat(view.diagnosis()).isEqualTo(Diagnosis.Kind.PRIMARY_DEAD);
@@ -118,7 +118,7 @@ class EventVersionsTest {
   }
 
   @Test
-  void storedSnapshotsProduceTheSameDecision() {
+  void storedSnapshotsReproduceRecordedDecision() {
     List<DomainEvent> decisionEvents =
         contents().stream()
             .filter(sample -> sample.type().equals("cluster.considered"))

@@ -17,7 +17,7 @@ class HashChainTest {
   private final List<StoredEvent> stored = new ArrayList<>();
 
   @Test
-  void unmodifiedStreamsVerify() {
+  void unmodifiedEventStreamsPassVerification() {
     store("cluster:orders", Map.of("node", "a"));
     store("cluster:catalog", Map.of("node", "b"));
     store("cluster:orders", Map.of("node", "c"));

@@ -42,7 +42,7 @@ class IncidentClosureTest {
   }
 
   @Test
-  void switchoverWithoutEstimateAwaitsOnlyProtection() {
+  void switchoverWithoutLossEstimateNeedsNoDataLossReview() {
     Incident incident =
         project(
             events.phaseEvent(id, IncidentPhase.ORDERED, 0, Map.of("kind", "SWITCHOVER")),
@@ -78,7 +78,7 @@ class IncidentClosureTest {
   }
 
   @Test
-  void closingNeedsBothEventsAndKeepsStateAndEnd() {
+  void closingRequiresProtectionAndReviewAndKeepsEndTime() {
     DomainEvent waitEndedEvent = event(ClosureEvents.PROTECTION_WAIT_ENDED, Map.of());
     DomainEvent reviewEvent = event(ClosureEvents.LOSS_REVIEWED, Map.of());
 
@@ -103,7 +103,7 @@ class IncidentClosureTest {
   }
 
   @Test
-  void formerPrimaryMustRejoinOrBeRemoved() {
+  void closureWaitsUntilFormerPrimaryRejoinsOrIsRemoved() {
     assertThat(isWaitOver(readiness(), node("old", NodeState.DOWN))).isFalse();
     assertThat(isWaitOver(readiness(), node("old", NodeState.MAINTENANCE))).isFalse();
     assertThat(isWaitOver(readiness(), rejoinedNode)).isTrue();
@@ -111,7 +111,7 @@ class IncidentClosureTest {
   }
 
   @Test
-  void otherStandbysMustStreamOrBeInMaintenance() {
+  void closureWaitsUntilStandbysStreamOrAreInMaintenance() {
     assertThat(isWaitOver(readiness(), rejoinedNode, node("third", NodeState.DISCONNECTED)))
         .isFalse();
     assertThat(isWaitOver(readiness(), rejoinedNode, node("third", NodeState.MAINTENANCE)))
@@ -119,14 +119,14 @@ class IncidentClosureTest {
   }
 
   @Test
-  void faultsProlongTheWaitButPolicyDoesNot() {
+  void faultFindingsDelayClosureButPolicyFindingsDoNot() {
     assertThat(isWaitOver(readiness("standbys-cannot-follow"), rejoinedNode)).isFalse();
     assertThat(isWaitOver(readiness("automatic-failover-off"), rejoinedNode)).isTrue();
     assertThat(isWaitOver(readiness("patroni").asMonitorOnly(), rejoinedNode)).isTrue();
   }
 
   @Test
-  void outdatedReadinessDoesNotEndTheWait() {
+  void outdatedReadinessResultDoesNotCloseIncident() {
     assertThat(isWaitOver(new Readiness(START_TIME, 0, "new", false, List.of()), rejoinedNode))
         .isFalse();
     assertThat(isWaitOver(new Readiness(LATER, 0, "old", false, List.of()), rejoinedNode))

@@ -43,7 +43,7 @@ class IncidentProjectionTest {
   }
 
   @Test
-  void lastUserToTakeIncidentIsHolder() {
+  void lastUserToTakeIncidentIsAssignee() {
     addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
     assertThat(incident().holder()).isNull();
 
@@ -78,7 +78,7 @@ class IncidentProjectionTest {
   }
 
   @Test
-  void unprovenLossIsNotReportedAsExcluded() {
+  void possibleDataLossIsNotReportedAsRuledOut() {
     addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
     addPhase(IncidentPhase.PROMOTED, 9, Map.of("loss_bytes", 0, "loss_excluded", false));
     assertThat(incident().lossExcluded()).isFalse();
@@ -107,7 +107,7 @@ class IncidentProjectionTest {
   }
 
   @Test
-  void completeFailoverIsMeasuredAndEndsWhenStandbysStream() {
+  void completedFailoverRecordsPhasesAndEndsWhenStandbysStream() {
     addFailoverPhases();
 
     Incident incident = incident();
@@ -151,7 +151,7 @@ class IncidentProjectionTest {
   }
 
   @Test
-  void unknownLossIsNotZero() {
+  void unknownDataLossIsNotReportedAsZero() {
     addPhase(IncidentPhase.PROMOTED, 40, Map.of("node", "orders-us"));
 
     assertThat(incident().rpoBytes()).isNull();
@@ -185,7 +185,7 @@ class IncidentProjectionTest {
   }
 
   @Test
-  void replacementOfFailedPromotedNodeIsNewPrimary() {
+  void replacementForFailedCandidateIsRecordedAsNewPrimary() {
     addPhase(IncidentPhase.PROMOTED, 40, Map.of("node", "orders-us"));
     addPhase(IncidentPhase.WRITABLE, 90, Map.of("node", "orders-ap"));
     addPhase(IncidentPhase.PUBLISHED, 95, Map.of("node", "orders-ap"));

@@ -146,7 +146,7 @@ class ReliabilityProjectionTest {
   }
 
   @Test
-  void drillOutageCountsAsFailoverOrSwitchoverByType() {
+  void drillOutageIsAttributedToFailoverOrSwitchover() {
     Instant start = FROM.plusSeconds(10);
 
     assertThat(
@@ -178,7 +178,7 @@ class ReliabilityProjectionTest {
   }
 
   @Test
-  void selfRecoveryIsSeparateCause() {
+  void selfRecoveryCountsAsSeparateOutageCause() {
     ClusterReliability result =
         reliabilityOf(
             incident(

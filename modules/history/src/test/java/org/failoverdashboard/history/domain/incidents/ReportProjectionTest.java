@@ -117,7 +117,7 @@ class ReportProjectionTest {
   }
 
   @Test
-  void reportsAllFollowUpViolations() {
+  void reportsAllValidationErrorsOfFollowUp() {
     assertThatThrownBy(
             () -> NoteEvents.followUp(new FollowUpForm(" ", "b".repeat(201), "tomorrow")))
         .isInstanceOfSatisfying(

@@ -54,7 +54,7 @@ class DecisionReplayerTest {
   private final List<DomainEvent> events = new ArrayList<>();
 
   @Test
-  void samePolicyGivesSameDecisions() {
+  void replayWithOriginalPolicyReproducesRecordedDecisions() {
     addRefusedSnapshot(0, LOSS_TOLERANT_POLICY);
     addHealthySnapshot(500, LOSS_TOLERANT_POLICY);
 
@@ -93,7 +93,7 @@ class DecisionReplayerTest {
   }
 
   @Test
-  void incidentWithoutEndEndsAfterTwoMinuteGap() {
+  void unfinishedIncidentEndsAfterTwoMinutesWithoutEvents() {
     addRefusedSnapshot(0, LOSS_TOLERANT_POLICY);
     addRefusedSnapshot(120_000, LOSS_TOLERANT_POLICY);
     addRefusedSnapshot(240_001, LOSS_TOLERANT_POLICY);
@@ -139,7 +139,7 @@ class DecisionReplayerTest {
   }
 
   @Test
-  void outageSurvivedUnderBalancedCountsAsFailoverUnderFastest() {
+  void fastestProfileFailsOverWhereBalancedProfileWaitedForRecovery() {
     Policy policy = policyWithProfile(TimingProfile.BALANCED);
     addSilentSnapshot(0, 100, policy);
     addSilentSnapshot(800, 900, policy);
@@ -158,7 +158,7 @@ class DecisionReplayerTest {
   }
 
   @Test
-  void failoverUnderFastestLeavesBalancedUndetermined() {
+  void balancedProfileOutcomeIsUndeterminedAfterFastestProfileFailover() {
     addSilentSnapshot(0, 900, policyWithProfile(TimingProfile.FASTEST));
 
     assertThat(ProfileReplay.compare(events, true).profiles())
@@ -167,7 +167,7 @@ class DecisionReplayerTest {
   }
 
   @Test
-  void waitEndingBetweenTwoRecordsIsUndetermined() {
+  void outcomeIsUndeterminedWhenDelayExpiresBetweenSnapshots() {
     addSilentSnapshot(0, 100, policyWithProfile(TimingProfile.BALANCED));
     addHealthySnapshot(800, policyWithProfile(TimingProfile.BALANCED));
 

@@ -15,7 +15,7 @@ final class InventoryStatesTest {
 
   /** An event tells a latitude as Java writes it, the tables as PostgreSQL does. */
   @Test
-  void numberFormattingIsNoDifference() {
+  void equalNumbersInDifferentFormatsCompareEqual() {
     assertThat(statesWith("{\"latitude\": 50.0}").compare(statesWith("{\"latitude\": 50}")).first())
         .isNull();
   }

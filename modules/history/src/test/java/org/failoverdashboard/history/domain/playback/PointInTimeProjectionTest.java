@@ -85,7 +85,7 @@ class PointInTimeProjectionTest {
   }
 
   @Test
-  void prefersMonitoringInstanceThenLocalInstance() {
+  void prefersViewOfMonitoringInstanceThenOfLocalInstance() {
     PastCluster staleView = pastView(TestViews.healthyView(), "here", QUERY_TIME.minusSeconds(600));
     PastCluster remoteView =
         pastView(TestViews.deadPrimaryView(), "there", QUERY_TIME.minusSeconds(5));
@@ -118,7 +118,7 @@ class PointInTimeProjectionTest {
   }
 
   @Test
-  void restoresRegionsAsBeforeLaterChanges() {
+  void restoresRegionStateFromBeforeLaterChanges() {
     Region now = new Region("eu", "Frankfurt", 50.1, 8.6, "alps", List.of("emea"), 4);
     Region newRegion = new Region("us", "Ashburn", 39, -77, "us", List.of(), 1);
     Map<String, Object> latitudeChange = Map.of("field", "latitude", "from", 1.5, "to", 50.1);

@@ -205,11 +205,11 @@ public record ClusterObservations(
             .map(sender -> ReplayProgress.lastRecord(sender.flushed(), sender.replayed()))
             .min(Comparator.naturalOrder())
             .orElse(Lsn.ZERO);
-    long holderCount =
+    long confirmingStandbyCount =
         nodesWithApplicationName(standby.receiverName()).stream()
             .filter(other -> !other.equals(standby) && hasWalUpTo(other, confirmedLsn))
             .count();
-    return holderCount < senders.size() ? confirmedLsn : Lsn.ZERO;
+    return confirmingStandbyCount < senders.size() ? confirmedLsn : Lsn.ZERO;
   }
 
   /** Whether the standby responds and has the published primary's WAL up to the position. */

@@ -43,8 +43,8 @@ public record LastWalMessage(long atNanos, @Nullable HostPort from) {
   }
 
   private static long ageNanos(ServerState.Receiver receiver) {
-    Duration age = receiver.lastMessageAge();
-    return age == null || age.isNegative() ? 0 : age.toNanos();
+    Duration messageAge = receiver.lastMessageAge();
+    return messageAge == null || messageAge.isNegative() ? 0 : messageAge.toNanos();
   }
 
   private static ServerState.@Nullable Receiver receiver(Observation observation) {

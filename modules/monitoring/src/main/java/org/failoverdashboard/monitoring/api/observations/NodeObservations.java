@@ -185,14 +185,14 @@ public record NodeObservations(
     if (rise == null) {
       return this;
     }
-    boolean concurrentWrites = rise.beside() || primary.atNanos() - rise.sinceNanos() >= 0;
+    boolean hasConcurrentWrites = rise.beside() || primary.atNanos() - rise.sinceNanos() >= 0;
     boolean independent = rise.apart() || wasPromotedWhileRunning(primary);
-    if (concurrentWrites == rise.beside() && independent == rise.apart()) {
+    if (hasConcurrentWrites == rise.beside() && independent == rise.apart()) {
       return this;
     }
     ObservedPromotion promotion =
         new ObservedPromotion(
-            rise.standby(), rise.wasStandby(), rise.sinceNanos(), concurrentWrites, independent);
+            rise.standby(), rise.wasStandby(), rise.sinceNanos(), hasConcurrentWrites, independent);
     return copyWith(node, writes, history, promotion);
   }
 
@@ -226,37 +226,37 @@ public record NodeObservations(
     if (lastAnswer == null || unusableSinceNanos == null) {
       return comeback;
     }
-    long before =
+    long seriesStartNanos =
         comeback != null
                 && comeback.isRecent(lastAnswer.atNanos())
                 && lastAnswer.atNanos() - comeback.beforeNanos()
                     < OutageEnd.MAX_OUTAGE_SERIES.toNanos()
             ? comeback.beforeNanos()
             : lastAnswer.atNanos();
-    return new OutageEnd(response.atNanos(), before);
+    return new OutageEnd(response.atNanos(), seriesStartNanos);
   }
 
   private @Nullable ObservedPromotion detectPromotion(Observation observation, ServerState state) {
     if (state.inRecovery()) {
       return null;
     }
-    Optional<ServerState> before =
+    Optional<ServerState> previousState =
         lastKnown().filter(lastState -> lastState.startedAt().equals(state.startedAt()));
     if (rise == null) {
-      ServerState standby = before.filter(ServerState::inRecovery).orElse(null);
+      ServerState standby = previousState.filter(ServerState::inRecovery).orElse(null);
       return new ObservedPromotion(standby, standby != null, observation.atNanos(), false, false);
     }
-    return before.isPresent()
+    return previousState.isPresent()
         ? rise
         : new ObservedPromotion(
             null, rise.wasStandby(), rise.sinceNanos(), rise.beside(), rise.apart());
   }
 
   private @Nullable Long nextRejectedNanos(Observation observation) {
-    boolean alive =
+    boolean serverAlive =
         observation.result() instanceof ProbeResult.Failed failed
             && failed.kind().meaning() == FailureKind.Meaning.ALIVE;
-    return alive ? Long.valueOf(observation.atNanos()) : rejectedNanos;
+    return serverAlive ? Long.valueOf(observation.atNanos()) : rejectedNanos;
   }
 
   /** Whether it returned an error at or after the given time, with no successful probe since. */

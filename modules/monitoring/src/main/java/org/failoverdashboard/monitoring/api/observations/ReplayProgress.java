@@ -74,14 +74,14 @@ public record ReplayProgress(boolean complete, Lsn held, @Nullable String heldUp
   public static ReplayProgress of(
       @Nullable Lsn received, Lsn replayed, @Nullable String startupWait, @Nullable String delay) {
     String waitEvent = startupWait == null ? "" : startupWait;
-    Lsn end = received == null ? replayed : received.max(replayed);
-    boolean complete =
+    Lsn walEnd = received == null ? replayed : received.max(replayed);
+    boolean localWalReplayed =
         received != null
             || END_OF_WAL_WAITS.contains(waitEvent.substring(waitEvent.indexOf('/') + 1));
     return new ReplayProgress(
-        complete,
-        lastRecord(end, replayed),
-        blockingReason(waitEvent, delay, end.bytesAheadOf(replayed) > LARGE_BACKLOG_BYTES));
+        localWalReplayed,
+        lastRecord(walEnd, replayed),
+        blockingReason(waitEvent, delay, walEnd.bytesAheadOf(replayed) > LARGE_BACKLOG_BYTES));
   }
 
   /**
@@ -127,17 +127,17 @@ public record ReplayProgress(boolean complete, Lsn held, @Nullable String heldUp
    * zero.
    */
   public static Duration applyDelay(@Nullable String blockingReason) {
-    Matcher delay = DELAY_PATTERN.matcher(blockingReason == null ? "" : blockingReason);
-    if (!delay.lookingAt()) {
+    Matcher delayMatcher = DELAY_PATTERN.matcher(blockingReason == null ? "" : blockingReason);
+    if (!delayMatcher.lookingAt()) {
       return Duration.ZERO;
     }
-    long amount = Long.parseLong(delay.group(1));
-    return switch (delay.group(2)) {
-      case "d" -> Duration.ofDays(amount);
-      case "h" -> Duration.ofHours(amount);
-      case "min" -> Duration.ofMinutes(amount);
-      case "s" -> Duration.ofSeconds(amount);
-      default -> Duration.ofMillis(amount);
+    long delayValue = Long.parseLong(delayMatcher.group(1));
+    return switch (delayMatcher.group(2)) {
+      case "d" -> Duration.ofDays(delayValue);
+      case "h" -> Duration.ofHours(delayValue);
+      case "min" -> Duration.ofMinutes(delayValue);
+      case "s" -> Duration.ofSeconds(delayValue);
+      default -> Duration.ofMillis(delayValue);
     };
   }
 

@@ -163,10 +163,10 @@ public record ServerState(
             || (before != null && ServerSettingsSql.isFence(before.synchronousStandbyNames));
     Lsn previousLsn = before == null ? null : before.waitsSince;
     Lsn syncStartLsn = settingChanged && !fenced ? position : previousLsn;
-    return syncStartLsn == null || areConfirmedUpTo(syncStartLsn) ? null : syncStartLsn;
+    return syncStartLsn == null || areCommitsConfirmedUpTo(syncStartLsn) ? null : syncStartLsn;
   }
 
-  private boolean areConfirmedUpTo(Lsn end) {
+  private boolean areCommitsConfirmedUpTo(Lsn end) {
     long confirmingCount =
         synchronousSenders().stream()
             .filter(sender -> sender.flushed().compareTo(end) >= 0)

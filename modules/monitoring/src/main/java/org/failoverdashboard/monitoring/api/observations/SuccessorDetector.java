@@ -50,9 +50,9 @@ public final class SuccessorDetector {
     if (primary == null) {
       return Optional.empty();
     }
-    Optional<NodeObservations> before = previousSuccessor(observations, nowNanos);
-    if (before.isPresent()) {
-      return before;
+    Optional<NodeObservations> previousSuccessor = previousSuccessor(observations, nowNanos);
+    if (previousSuccessor.isPresent()) {
+      return previousSuccessor;
     }
     List<NodeObservations> successors =
         otherWritableNodes(observations).stream()
@@ -215,7 +215,7 @@ public final class SuccessorDetector {
       ClusterObservations observations, NodeObservations primary, NodeObservations writer) {
     return promotedAfterPrimaryLoss(observations, writer)
         && hasAllPrimaryWal(observations, primary, writer)
-        && !standbysHoldMore(observations, timeline(primary), writer);
+        && !standbysHaveMoreWal(observations, timeline(primary), writer);
   }
 
   /** An external failover manager has already accepted any data loss. */
@@ -257,8 +257,8 @@ public final class SuccessorDetector {
   /** Without witnesses, the primary is never diagnosed as dead, so the duration decides. */
   private static boolean isLostBeyondTimeout(
       ClusterObservations observations, NodeObservations primary, long nowNanos) {
-    long silentNanos = nowNanos - primary.unusableSince().orElse(nowNanos);
-    return silentNanos >= observations.cluster().policy().silenceLimit().toNanos()
+    long unresponsiveNanos = nowNanos - primary.unusableSince().orElse(nowNanos);
+    return unresponsiveNanos >= observations.cluster().policy().silenceLimit().toNanos()
         && primary.failure().filter(failed -> mayBeDead(failed.kind().meaning())).isPresent();
   }
 
@@ -274,29 +274,29 @@ public final class SuccessorDetector {
    */
   private static boolean hasAllPrimaryWal(
       ClusterObservations observations, NodeObservations primary, NodeObservations writer) {
-    ServerState last = primary.lastKnown().orElse(null);
-    if (last == null || timeline(writer) <= last.timeline()) {
+    ServerState lastPrimaryState = primary.lastKnown().orElse(null);
+    if (lastPrimaryState == null || timeline(writer) <= lastPrimaryState.timeline()) {
       return false;
     }
     Optional<WalLineage.Fork> fork = observations.fork(writer);
-    if (receivedAll(writer, last)) {
+    if (receivedAllWal(writer, lastPrimaryState)) {
       return fork.isEmpty()
-          || (fork.get().timeline() == last.timeline()
-              && last.position().bytesAheadOf(fork.get().at()) < WAL_PAGE_BYTES);
+          || (fork.get().timeline() == lastPrimaryState.timeline()
+              && lastPrimaryState.position().bytesAheadOf(fork.get().at()) < WAL_PAGE_BYTES);
     }
     // Two promotions can produce the same timeline ID, so the primary's history is needed.
-    boolean historyKnown = primary.lineage().isPresent() || last.timeline() == 1;
+    boolean historyKnown = primary.lineage().isPresent() || lastPrimaryState.timeline() == 1;
     return historyKnown
         && writer.lineage().isPresent()
         && fork.isEmpty()
         && !wroteConcurrently(primary, writer)
-        && !standbysHoldMore(observations, last.timeline(), writer);
+        && !standbysHaveMoreWal(observations, lastPrimaryState.timeline(), writer);
   }
 
   /** The standbys may have replayed WAL that the primary wrote after its last probe. */
-  private static boolean standbysHoldMore(
+  private static boolean standbysHaveMoreWal(
       ClusterObservations observations, int timeline, NodeObservations writer) {
-    Lsn left =
+    Lsn switchLsn =
         writer.lineage().stream()
             .flatMap(lineage -> lineage.history().ended().stream())
             .filter(ended -> ended.timeline() == timeline)
@@ -307,30 +307,30 @@ public final class SuccessorDetector {
                     .map(NodeObservations.ObservedPromotion::standby)
                     .map(ServerState::position))
             .orElse(null);
-    return left != null
+    return switchLsn != null
         && observations.others().stream()
             .filter(other -> other != writer)
             .flatMap(other -> other.lastKnown().stream())
             .filter(state -> state.inRecovery() && state.timeline() == timeline)
-            .anyMatch(state -> state.replayed().compareTo(left) > 0);
+            .anyMatch(state -> state.replayed().compareTo(switchLsn) > 0);
   }
 
-  private static boolean receivedAll(NodeObservations writer, ServerState last) {
+  private static boolean receivedAllWal(NodeObservations writer, ServerState lastPrimaryState) {
     ServerState standby = writer.rise() == null ? null : writer.rise().standby();
     return standby != null
-        && standby.timeline() == last.timeline()
-        && standby.position().compareTo(last.position()) >= 0;
+        && standby.timeline() == lastPrimaryState.timeline()
+        && standby.position().compareTo(lastPrimaryState.position()) >= 0;
   }
 
   /** The probes of the two nodes may have completed out of order. */
   private static boolean wroteConcurrently(NodeObservations primary, NodeObservations writer) {
     NodeObservations.ObservedPromotion observedPromotion = writer.rise();
-    Observation last = primary.lastAnswer();
+    Observation lastResponse = primary.lastAnswer();
     return observedPromotion != null
         && (observedPromotion.beside()
             || (wasWritable(primary)
-                && last != null
-                && last.atNanos() - observedPromotion.sinceNanos() >= 0));
+                && lastResponse != null
+                && lastResponse.atNanos() - observedPromotion.sinceNanos() >= 0));
   }
 
   /** Whether the node became writable only after the published primary was lost. */
@@ -357,10 +357,10 @@ public final class SuccessorDetector {
   /** Whether a standby streams from that writer, directly or through other standbys. */
   private static boolean follows(
       ClusterObservations observations, NodeObservations standby, NodeObservations writer) {
-    NodeObservations current = standby;
+    NodeObservations currentNode = standby;
     for (int hops = 0; hops < observations.nodes().size(); hops++) {
       ServerState.Receiver receiver =
-          current
+          currentNode
               .current()
               .map(ServerState::receiver)
               .filter(ServerState.Receiver::streaming)
@@ -368,15 +368,15 @@ public final class SuccessorDetector {
       if (receiver == null) {
         return false;
       }
-      NodeObservations from = findUpstream(observations, receiver.from()).orElse(null);
-      if (from == null) {
+      NodeObservations upstream = findUpstream(observations, receiver.from()).orElse(null);
+      if (upstream == null) {
         // It may call its upstream by an address that the inventory does not know.
-        return observations.sends(writer, current);
+        return observations.sends(writer, currentNode);
       }
-      if (from == writer) {
+      if (upstream == writer) {
         return true;
       }
-      current = from;
+      currentNode = upstream;
     }
     return false;
   }
@@ -431,9 +431,9 @@ public final class SuccessorDetector {
 
   private static boolean hasSameSystemIdentifier(
       NodeObservations primary, NodeObservations writer) {
-    Optional<String> database = primary.lastKnown().map(ServerState::systemIdentifier);
-    return database.isEmpty()
-        || database.equals(writer.lastKnown().map(ServerState::systemIdentifier));
+    Optional<String> systemIdentifier = primary.lastKnown().map(ServerState::systemIdentifier);
+    return systemIdentifier.isEmpty()
+        || systemIdentifier.equals(writer.lastKnown().map(ServerState::systemIdentifier));
   }
 
   private static int timeline(NodeObservations node) {
@@ -476,10 +476,10 @@ public final class SuccessorDetector {
       return "accepts writes and holds all known WAL, but %s may still be running".formatted(name);
     }
     if (observations.fork(writer).isEmpty()
-        && standbysHoldMore(observations, timeline(primary), writer)) {
+        && standbysHaveMoreWal(observations, timeline(primary), writer)) {
       return "accepts writes, but lacks WAL that another standby received from " + name;
     }
-    String last =
+    String lastSeenNote =
         primary
             .lastKnown()
             .filter(state -> primary.current().isEmpty())
@@ -489,9 +489,9 @@ public final class SuccessorDetector {
         .fork(writer)
         .map(fork ->
             "accepts writes, and its history diverges from %s's on timeline %d at %s%s"
-                .formatted(name, fork.timeline(), fork.at(), last))
+                .formatted(name, fork.timeline(), fork.at(), lastSeenNote))
         .orElseGet(() ->
             "accepts writes on timeline %d, but is not known to hold all of %s's history%s"
-                .formatted(timeline(writer), name, last));
+                .formatted(timeline(writer), name, lastSeenNote));
   }
 }

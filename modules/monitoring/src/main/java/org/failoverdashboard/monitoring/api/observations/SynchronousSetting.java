@@ -21,7 +21,7 @@ public record SynchronousSetting(int needed, List<String> names) {
       Pattern.compile("(?:(any|first)\\s+)?(\\d+)\\s*\\((.*)\\)", Pattern.CASE_INSENSITIVE);
 
   /** A double-quoted name, in which quotes are doubled, or an unquoted name. */
-  private static final Pattern NAME = Pattern.compile("\"((?:[^\"]|\"\")*)\"|[^\\s,\"]+");
+  private static final Pattern NAME_PATTERN = Pattern.compile("\"((?:[^\"]|\"\")*)\"|[^\\s,\"]+");
 
   private static final String WILDCARD = "*";
 
@@ -51,7 +51,8 @@ public record SynchronousSetting(int needed, List<String> names) {
   }
 
   private static List<String> parseNames(String list) {
-    return NAME.matcher(list)
+    return NAME_PATTERN
+        .matcher(list)
         .results()
         .map(name -> name.group(1) == null ? name.group() : name.group(1).replace("\"\"", "\""))
         .map(name -> name.toLowerCase(Locale.ROOT))

@@ -34,8 +34,8 @@ public record WalLineage(TimelineHistory history, Lsn position) {
         return findForkOnLastTimeline(i, other);
       }
       if (!ownEnd.at().equals(otherEnd.at())) {
-        Lsn first = ownEnd.at().compareTo(otherEnd.at()) < 0 ? ownEnd.at() : otherEnd.at();
-        return Optional.of(new Fork(ownEnd.timeline(), first));
+        Lsn forkLsn = ownEnd.at().compareTo(otherEnd.at()) < 0 ? ownEnd.at() : otherEnd.at();
+        return Optional.of(new Fork(ownEnd.timeline(), forkLsn));
       }
     }
   }
@@ -46,9 +46,9 @@ public record WalLineage(TimelineHistory history, Lsn position) {
       return Optional.empty();
     }
     WalLineage stillOnTimeline = isLastTimeline(i) ? this : other;
-    Ended left = isLastTimeline(i) ? other.timelineEndAt(i) : timelineEndAt(i);
-    return stillOnTimeline.position().compareTo(left.at()) > 0
-        ? Optional.of(new Fork(left.timeline(), left.at()))
+    Ended endedTimeline = isLastTimeline(i) ? other.timelineEndAt(i) : timelineEndAt(i);
+    return stillOnTimeline.position().compareTo(endedTimeline.at()) > 0
+        ? Optional.of(new Fork(endedTimeline.timeline(), endedTimeline.at()))
         : Optional.empty();
   }
 

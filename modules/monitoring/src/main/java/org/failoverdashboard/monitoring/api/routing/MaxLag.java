@@ -41,12 +41,12 @@ public sealed interface MaxLag {
   default boolean allows(NodeView node) {
     return switch (this) {
       case OfTime(Duration limit) -> node.lagTime() != null && node.lagTime().compareTo(limit) <= 0;
-      case OfBytes(long limit) -> node.lagBytes() != null && node.lagBytes() <= limit;
+      case OfBytes(long maxLagBytes) -> node.lagBytes() != null && node.lagBytes() <= maxLagBytes;
     };
   }
 
   private static OfBytes ofBytes(long number, int shift) {
-    boolean fits = number <= Long.MAX_VALUE >> shift;
-    return new OfBytes(fits ? number << shift : Long.MAX_VALUE);
+    boolean fitsInLong = number <= Long.MAX_VALUE >> shift;
+    return new OfBytes(fitsInLong ? number << shift : Long.MAX_VALUE);
   }
 }

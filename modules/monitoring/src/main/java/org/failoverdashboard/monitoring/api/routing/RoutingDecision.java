@@ -28,7 +28,7 @@ public record RoutingDecision(boolean usable, String why) {
     return switch (trafficType) {
       case PRIMARY -> decidePrimary(cluster, node);
       case REPLICA -> decideReplica(node, maxLag);
-      case ANY -> decideAny(cluster, node);
+      case ANY -> decideAnyRole(cluster, node);
     };
   }
 
@@ -66,7 +66,7 @@ public record RoutingDecision(boolean usable, String why) {
         : reject(node, "is streaming, but is too far behind or its lag is unknown");
   }
 
-  private static RoutingDecision decideAny(ClusterView cluster, NodeView node) {
+  private static RoutingDecision decideAnyRole(ClusterView cluster, NodeView node) {
     return isStreaming(node) ? accept(node, "is streaming") : decidePrimary(cluster, node);
   }
 

@@ -49,8 +49,8 @@ public record Simulation(
 
   /** {@code lag of 2 s on node orders-1 of orders}. */
   public String words() {
-    String size = fault == SimulatedFault.LAG ? " of " + UnitFormat.time(lag) : "";
-    return fault.word() + size + " on " + target.words();
+    String lagSuffix = fault == SimulatedFault.LAG ? " of " + UnitFormat.time(lag) : "";
+    return fault.word() + lagSuffix + " on " + target.words();
   }
 
   /** Returns a clause that says whether the fault is injected or only displayed. */

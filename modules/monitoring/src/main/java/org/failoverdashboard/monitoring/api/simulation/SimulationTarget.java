@@ -17,9 +17,9 @@ public sealed interface SimulationTarget {
   default String word() {
     return switch (this) {
       case OfNode(String cluster, String node) -> "node:" + cluster + "/" + node;
-      case OfLink(String cluster, String node, String peer) ->
-          "link:" + cluster + "/" + node + "/" + peer;
-      case OfRegion(String code) -> "region:" + code;
+      case OfLink(String cluster, String node, String peerName) ->
+          "link:" + cluster + "/" + node + "/" + peerName;
+      case OfRegion(String regionCode) -> "region:" + regionCode;
     };
   }
 
@@ -27,9 +27,9 @@ public sealed interface SimulationTarget {
   default String words() {
     return switch (this) {
       case OfNode(String cluster, String node) -> "node " + node + " of " + cluster;
-      case OfLink(String cluster, String node, String peer) ->
-          "the link between " + node + " and " + peer + " of " + cluster;
-      case OfRegion(String code) -> "region " + code;
+      case OfLink(String cluster, String node, String peerName) ->
+          "the link between " + node + " and " + peerName + " of " + cluster;
+      case OfRegion(String regionCode) -> "region " + regionCode;
     };
   }
 
@@ -38,18 +38,18 @@ public sealed interface SimulationTarget {
     return switch (this) {
       case OfNode(String cluster, _) -> DomainEvent.clusterStream(cluster);
       case OfLink(String cluster, _, _) -> DomainEvent.clusterStream(cluster);
-      case OfRegion(String code) -> "region:" + code;
+      case OfRegion(String regionCode) -> "region:" + regionCode;
     };
   }
 
   /** Parses the form of {@link #word}; empty if the text is invalid. */
   static Optional<SimulationTarget> of(String text) {
     int colonIndex = text.indexOf(':');
-    String[] names = text.substring(colonIndex + 1).split("/", -1);
-    return switch ((colonIndex < 0 ? "" : text.substring(0, colonIndex)) + " " + names.length) {
-      case "node 2" -> Optional.of(new OfNode(names[0], names[1]));
-      case "link 3" -> Optional.of(new OfLink(names[0], names[1], names[2]));
-      case "region 1" -> Optional.of(new OfRegion(names[0]));
+    String[] nameParts = text.substring(colonIndex + 1).split("/", -1);
+    return switch ((colonIndex < 0 ? "" : text.substring(0, colonIndex)) + " " + nameParts.length) {
+      case "node 2" -> Optional.of(new OfNode(nameParts[0], nameParts[1]));
+      case "link 3" -> Optional.of(new OfLink(nameParts[0], nameParts[1], nameParts[2]));
+      case "region 1" -> Optional.of(new OfRegion(nameParts[0]));
       default -> Optional.empty();
     };
   }

@@ -37,28 +37,28 @@ final class CatchUpEstimator {
     if (samples.size() < MIN_SAMPLES) {
       return Optional.empty();
     }
-    LagSample last = samples.getLast();
+    LagSample lastSample = samples.getLast();
     double meanTime =
-        samples.stream().mapToDouble(it -> it.secondsSince(last)).average().orElseThrow();
+        samples.stream().mapToDouble(it -> it.secondsSince(lastSample)).average().orElseThrow();
     double meanBytes =
         samples.stream().mapToLong(it -> it.stages().total()).average().orElseThrow();
     double timeSquares = 0;
     double byteSquares = 0;
     double crossProducts = 0;
     for (LagSample sample : samples) {
-      double time = sample.secondsSince(last) - meanTime;
-      double bytes = sample.stages().total() - meanBytes;
+      double time = sample.secondsSince(lastSample) - meanTime;
+      double bytesDeviation = sample.stages().total() - meanBytes;
       timeSquares += time * time;
-      byteSquares += bytes * bytes;
-      crossProducts += time * bytes;
+      byteSquares += bytesDeviation * bytesDeviation;
+      crossProducts += time * bytesDeviation;
     }
     double slope = crossProducts / timeSquares;
     double error =
         Math.sqrt(
             Math.max(0, byteSquares - slope * crossProducts) / (samples.size() - 2) / timeSquares);
-    double seconds = last.stages().total() / -slope;
-    return -slope > SIGNIFICANCE_FACTOR * error && seconds < MAX_ESTIMATE.toSeconds()
-        ? Optional.of(Duration.ofMillis(Math.round(seconds * 1e3)))
+    double catchUpSeconds = lastSample.stages().total() / -slope;
+    return -slope > SIGNIFICANCE_FACTOR * error && catchUpSeconds < MAX_ESTIMATE.toSeconds()
+        ? Optional.of(Duration.ofMillis(Math.round(catchUpSeconds * 1e3)))
         : Optional.empty();
   }
 }

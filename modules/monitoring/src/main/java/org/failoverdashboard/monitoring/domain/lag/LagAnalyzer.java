@@ -38,7 +38,7 @@ public final class LagAnalyzer {
   /** Covers the transfer and the probe intervals, by which a delayed standby lags further. */
   private static final Duration DELAY_TOLERANCE = Duration.ofSeconds(5);
 
-  private static final int WAIT_SAMPLES = 20;
+  private static final int WAIT_SAMPLE_COUNT = 20;
 
   /** Wait samples outlive their connection, so that a reconnect does not change the cause. */
   private static final long WAIT_EXPIRY_NANOS = Duration.ofSeconds(15).toNanos();
@@ -85,7 +85,7 @@ public final class LagAnalyzer {
       Function<Lsn, Optional<Duration>> lagOf) {
     Standby standby = standbys.get(id);
     if ((standby != null && atNanos - standby.sampledNanos < SAMPLE_INTERVAL_NANOS)
-        || !isMeasurable(cluster, id)) {
+        || !isLagMeasurable(cluster, id)) {
       return;
     }
     NodeObservations node = cluster.node(id).orElseThrow();
@@ -101,14 +101,14 @@ public final class LagAnalyzer {
     standby.sampledNanos = atNanos;
     Lsn end = cluster.primary().flatMap(NodeObservations::current).orElseThrow().position();
     Duration lagTime = lagOf.apply(state.replayed()).orElse(Duration.ZERO);
-    long limitNanos =
+    long lagThresholdNanos =
         Math.min(MIN_LAG.toNanos(), cluster.cluster().policy().lagWarning().toNanos());
-    double level =
+    double lagRatio =
         Math.max(
-            (double) lagTime.toNanos() / limitNanos,
+            (double) lagTime.toNanos() / lagThresholdNanos,
             (double) end.bytesAheadOf(state.replayed()) / MIN_LAG_BYTES);
-    if (standby.episode != null || level > 1) {
-      advanceEpisode(standby, takeSample(cluster, node, end, lagTime, atNanos), level < 0.5);
+    if (standby.episode != null || lagRatio > 1) {
+      advanceEpisode(standby, takeSample(cluster, node, end, lagTime, atNanos), lagRatio < 0.5);
     }
   }
 
@@ -130,7 +130,7 @@ public final class LagAnalyzer {
   }
 
   /** Without the primary's current position, every standby would appear to catch up. */
-  private static boolean isMeasurable(ClusterObservations cluster, NodeId id) {
+  private static boolean isLagMeasurable(ClusterObservations cluster, NodeId id) {
     return cluster
             .primary()
             .flatMap(NodeObservations::current)
@@ -159,8 +159,8 @@ public final class LagAnalyzer {
             .filter(it -> it.name().equalsIgnoreCase(node.receiverName()))
             .min(
                 Comparator.comparingLong(it ->
-                    distance(it.flushed(), state.position())
-                        + distance(it.replayed(), state.replayed())))
+                    distanceBytes(it.flushed(), state.position())
+                        + distanceBytes(it.replayed(), state.replayed())))
             .orElse(null);
     long missingBytes = end.bytesAheadOf(state.position());
     LagSample.Upstream laggingUpstream =
@@ -170,7 +170,7 @@ public final class LagAnalyzer {
             .map(it ->
                 new LagSample.Upstream(
                     it.node().name(),
-                    analysis(it.node().id()).map(LagAnalysis::cause).orElse(LagCause.UNKNOWN)))
+                    findAnalysis(it.node().id()).map(LagAnalysis::cause).orElse(LagCause.UNKNOWN)))
             .orElse(null);
     LagStages stages = LagStages.of(end, sender, state.position(), state.replayed());
     return new LagSample(
@@ -182,7 +182,7 @@ public final class LagAnalyzer {
         laggingUpstream);
   }
 
-  private static long distance(Lsn first, Lsn other) {
+  private static long distanceBytes(Lsn first, Lsn other) {
     return first.bytesAheadOf(other) + other.bytesAheadOf(first);
   }
 
@@ -190,17 +190,17 @@ public final class LagAnalyzer {
     if (state.replayPaused()) {
       return LagSample.Hold.PAUSE;
     }
-    String reason = state.recovery() == null ? null : state.recovery().heldUpBy();
-    if (ReplayProgress.BLOCKED_BY_SESSIONS.equals(reason)) {
+    String blockingReason = state.recovery() == null ? null : state.recovery().heldUpBy();
+    if (ReplayProgress.BLOCKED_BY_SESSIONS.equals(blockingReason)) {
       return LagSample.Hold.CONFLICT;
     }
-    Duration delay = ReplayProgress.applyDelay(reason);
-    return delay.isPositive() && lagTime.compareTo(delay.plus(DELAY_TOLERANCE)) <= 0
+    Duration applyDelay = ReplayProgress.applyDelay(blockingReason);
+    return applyDelay.isPositive() && lagTime.compareTo(applyDelay.plus(DELAY_TOLERANCE)) <= 0
         ? LagSample.Hold.DELAY
         : LagSample.Hold.NONE;
   }
 
-  private Optional<LagAnalysis> analysis(NodeId id) {
+  private Optional<LagAnalysis> findAnalysis(NodeId id) {
     return Optional.ofNullable(standbys.get(id)).map(it -> it.episode).map(LagEpisode::analysis);
   }
 
@@ -209,9 +209,9 @@ public final class LagAnalyzer {
     if (view.id().equals(cluster.cluster().primary())) {
       return view.position() == null ? view : view.withTrends(null, wal.rate());
     }
-    return analysis(view.id())
+    return findAnalysis(view.id())
         .filter(_ -> view.state() == NodeState.STREAMING || view.state() == NodeState.LAGGING)
-        .filter(_ -> isMeasurable(cluster, view.id()))
+        .filter(_ -> isLagMeasurable(cluster, view.id()))
         .map(it -> view.withTrends(it, null))
         .orElse(view);
   }
@@ -219,7 +219,7 @@ public final class LagAnalyzer {
   /** Whether the standby lags for a reason that its probes do not show. */
   public boolean needsWaits(ClusterObservations cluster, NodeId id) {
     Standby standby = standbys.get(id);
-    return standby != null && standby.needsWaits && isMeasurable(cluster, id);
+    return standby != null && standby.needsWaits && isLagMeasurable(cluster, id);
   }
 
   /** Only one thread at a time may add samples for a standby. */
@@ -228,7 +228,7 @@ public final class LagAnalyzer {
     if (standby != null) {
       standby.waits =
           Stream.concat(standby.waits.stream(), Stream.of(new TimedWait(sample, atNanos)))
-              .skip(standby.waits.size() < WAIT_SAMPLES ? 0 : 1)
+              .skip(standby.waits.size() < WAIT_SAMPLE_COUNT ? 0 : 1)
               .toList();
     }
   }

@@ -32,11 +32,11 @@ final class LagClassifier {
   private LagClassifier() {}
 
   static Explanation classify(LagEvidence evidence) {
-    LagSample latest = evidence.latest();
-    if (latest.hold() == LagSample.Hold.PAUSE) {
+    LagSample latestSample = evidence.latest();
+    if (latestSample.hold() == LagSample.Hold.PAUSE) {
       return new Explanation(REPLAY_PAUSED, "Replay was paused on the standby.");
     }
-    if (latest.hold() == LagSample.Hold.DELAY
+    if (latestSample.hold() == LagSample.Hold.DELAY
         || evidence.supports(
             REPLAY_DELAYED,
             evidence.waitFraction(it -> it.startup().endsWith("/RecoveryApplyDelay")))) {
@@ -45,7 +45,7 @@ final class LagClassifier {
     if (evidence.hasWaits()
         ? evidence.supports(
             BLOCKING_SESSION, evidence.waitFraction(it -> ReplayProgress.isConflict(it.startup())))
-        : latest.hold() == LagSample.Hold.CONFLICT) {
+        : latestSample.hold() == LagSample.Hold.CONFLICT) {
       return explainConflict(evidence.waits());
     }
     double replayShare =
@@ -67,7 +67,7 @@ final class LagClassifier {
       return new Explanation(
           BLOCKING_SESSION, "Replay waits for a session that could not be identified.");
     }
-    String sessions =
+    String blockingSessions =
         sample.blockers().stream()
             .map(it -> "PID " + it.pid() + " (user " + it.user() + ")")
             .collect(Collectors.joining(", "));
@@ -76,19 +76,19 @@ final class LagClassifier {
         sample.startup().startsWith("Lock/")
             ? "Replay waits for a lock held by "
             : "Replay waits for an old snapshot, probably that of ";
-    return new Explanation(BLOCKING_SESSION, reason + sessions + ".", sample.blockers());
+    return new Explanation(BLOCKING_SESSION, reason + blockingSessions + ".", sample.blockers());
   }
 
   private static Explanation explainReplayLag(LagEvidence evidence) {
-    String backlog = bytes(evidence.latest().stages().replayBytes()) + " of WAL awaits replay";
+    String backlogText = bytes(evidence.latest().stages().replayBytes()) + " of WAL awaits replay";
     if (!evidence.hasWaits()) {
-      return explainWithoutWaits(backlog);
+      return explainWithoutWaits(backlogText);
     }
     return new Explanation(
         SLOW_REPLAY,
         "%s, which runs at %s/s and waits for I/O %s of the time.%s"
             .formatted(
-                backlog,
+                backlogText,
                 bytes(LagSample.replayRate(evidence.samples())),
                 formatPercent(evidence.waitFraction(it -> it.startup().startsWith("IO/"))),
                 evidence.heldEarlier() ? " Replay was paused, delayed or blocked earlier." : ""));
@@ -99,8 +99,8 @@ final class LagClassifier {
    * primary just as a slow network does, and only the receiver's wait events tell them apart.
    */
   private static Explanation explainTransferLag(LagEvidence evidence) {
-    LagSample latest = evidence.latest();
-    LagSample.Upstream upstream = latest.laggingUpstream();
+    LagSample latestSample = evidence.latest();
+    LagSample.Upstream upstream = latestSample.laggingUpstream();
     if (upstream != null) {
       // A standby forwards WAL before it replays it, so its replay cannot be the cause.
       boolean inheritsCause = Set.of(NETWORK, STANDBY_DISK, WAL_BURST).contains(upstream.cause());
@@ -108,17 +108,17 @@ final class LagClassifier {
           inheritsCause ? upstream.cause() : UNKNOWN,
           "Its upstream standby " + upstream.name() + " lacks the WAL too; check that first.");
     }
-    String backlog =
-        bytes(latest.stages().total() - latest.stages().replayBytes())
+    String backlogText =
+        bytes(latestSample.stages().total() - latestSample.stages().replayBytes())
             + " of WAL has not reached the standby's disk";
     if (!evidence.hasWaits()) {
-      return explainWithoutWaits(backlog);
+      return explainWithoutWaits(backlogText);
     }
     double diskWaitShare = evidence.waitFraction(it -> it.receiver().startsWith("IO/"));
     if (evidence.supports(STANDBY_DISK, diskWaitShare)) {
       return new Explanation(
           STANDBY_DISK,
-          backlog
+          backlogText
               + ". Its WAL receiver waits for I/O "
               + formatPercent(diskWaitShare)
               + " of the time.");
@@ -127,19 +127,19 @@ final class LagClassifier {
         evidence.waitFraction(it -> it.receiver().equals("Activity/WalReceiverMain"));
     if (!evidence.supports(NETWORK, idleShare)) {
       return new Explanation(
-          UNKNOWN, backlog + ". Its WAL receiver mainly waits for neither I/O nor data.");
+          UNKNOWN, backlogText + ". Its WAL receiver mainly waits for neither I/O nor data.");
     }
-    if (!latest.hasSender()) {
-      return new Explanation(UNKNOWN, backlog + ". Its WAL sender could not be identified.");
+    if (!latestSample.hasSender()) {
+      return new Explanation(UNKNOWN, backlogText + ". Its WAL sender could not be identified.");
     }
     if (evidence.mean(LagStages::writeBytes)
         <= Math.min(FULL_BUFFER_BYTES, evidence.mean(LagStages::sendBytes))) {
       return new Explanation(
-          UNKNOWN, backlog + ". Little is in transit, so the WAL sender may be slow.");
+          UNKNOWN, backlogText + ". Little is in transit, so the WAL sender may be slow.");
     }
     return new Explanation(
         NETWORK,
-        backlog
+        backlogText
             + ". Its WAL receiver waits for data "
             + formatPercent(idleShare)
             + " of the time.");

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LagEpisode {
   private static final int ONSET_SAMPLES = 4;
-  private static final int CONFIRMATIONS = 5;
+  private static final int CONFIRMATION_SAMPLES = 5;
   private static final int CAUSE_SAMPLES = 10;
   private static final int FORECAST_SAMPLES = 30;
 
@@ -26,7 +26,7 @@ final class LagEpisode {
   private static final long SMALL_BACKLOG_BYTES = 1L << 20;
 
   private final List<LagSample> samples = new ArrayList<>();
-  private final Lsn start;
+  private final Lsn startLsn;
   private @Nullable Long replaySpeed;
   private LagClassifier.@Nullable Explanation explanation;
   private LagForecast forecast = LagForecast.UNKNOWN;
@@ -36,11 +36,11 @@ final class LagEpisode {
   private int noEstimateSamples;
 
   /**
-   * @param start the replay position when the lag began
+   * @param startLsn the replay position when the lag began
    * @param replaySpeed from an earlier episode; null if it was never measured
    */
-  LagEpisode(Lsn start, @Nullable Long replaySpeed) {
-    this.start = start;
+  LagEpisode(Lsn startLsn, @Nullable Long replaySpeed) {
+    this.startLsn = startLsn;
     this.replaySpeed = replaySpeed;
   }
 
@@ -67,7 +67,7 @@ final class LagEpisode {
               new LagEvidence(
                   recentSamples(CAUSE_SAMPLES),
                   waits,
-                  wal.burstAfter(start),
+                  wal.burstAfter(startLsn),
                   previouslyBlocked,
                   cause())),
           reconfigured);
@@ -81,7 +81,7 @@ final class LagEpisode {
     if (immediately
         || cause() == LagCause.UNKNOWN
         || cause() == next.cause()
-        || otherCauseSamples >= CONFIRMATIONS) {
+        || otherCauseSamples >= CONFIRMATION_SAMPLES) {
       explanation = next;
       otherCauseSamples = 0;
     }
@@ -101,22 +101,22 @@ final class LagEpisode {
             .toList()
             .reversed();
     if (busySamples.size() >= ONSET_SAMPLES && cause() != LagCause.REPLAY_DELAYED) {
-      long rate = LagSample.replayRate(busySamples);
-      replaySpeed = rate == 0 ? null : rate;
+      long replayRate = LagSample.replayRate(busySamples);
+      replaySpeed = replayRate == 0 ? null : replayRate;
     }
   }
 
   private void updateForecast(LagSample sample, boolean recovered) {
-    Duration delay = failoverDelay(sample.stages().replayBytes());
+    Duration failoverDelay = failoverDelay(sample.stages().replayBytes());
     if (sample.isIntentional()) {
-      forecast = new LagForecast(Trend.NOT_CATCHING_UP, null, delay);
+      forecast = new LagForecast(Trend.NOT_CATCHING_UP, null, failoverDelay);
       return;
     }
     List<LagSample> recentSamples = recentSamples(CatchUpEstimator.MIN_SAMPLES);
     boolean stalled = !recovered && LagSample.replayRate(recentSamples) == 0;
     Duration catchUpTime = stalled ? null : CatchUpEstimator.estimate(samples).orElse(null);
     noEstimateSamples = catchUpTime == null ? noEstimateSamples + 1 : 0;
-    if (catchUpTime == null && !stalled && noEstimateSamples < CONFIRMATIONS) {
+    if (catchUpTime == null && !stalled && noEstimateSamples < CONFIRMATION_SAMPLES) {
       catchUpTime = forecast.catchUp();
     }
     Trend fallbackTrend =
@@ -125,7 +125,7 @@ final class LagEpisode {
             : Trend.NOT_CATCHING_UP;
     forecast =
         new LagForecast(
-            catchUpTime == null ? fallbackTrend : Trend.CATCHING_UP, catchUpTime, delay);
+            catchUpTime == null ? fallbackTrend : Trend.CATCHING_UP, catchUpTime, failoverDelay);
   }
 
   private @Nullable Duration failoverDelay(long unreplayedBytes) {
@@ -146,7 +146,7 @@ final class LagEpisode {
   }
 
   boolean hasEnded() {
-    return recoveredSamples >= (explanation == null ? 1 : CONFIRMATIONS);
+    return recoveredSamples >= (explanation == null ? 1 : CONFIRMATION_SAMPLES);
   }
 
   /** Returns the last measured capacity of replay, in bytes per second. */

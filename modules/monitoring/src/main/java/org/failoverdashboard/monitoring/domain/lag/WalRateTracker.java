@@ -12,8 +12,8 @@ final class WalRateTracker {
 
   private static final int BURST_FACTOR = 3;
   private static final int BURST_GAP_SECONDS = 30;
-  private static final int MIN_RATE_SECONDS = 5;
-  private static final int RATE_SECONDS = 60;
+  private static final int MIN_RATE_WINDOW_SECONDS = 5;
+  private static final int RATE_WINDOW_SECONDS = 60;
   private static final int MIN_BASELINE_SECONDS = 15;
 
   /** A burst that lasts longer than this has become the usual load. */
@@ -33,29 +33,29 @@ final class WalRateTracker {
   private double usualRate;
   private double baselineSeconds;
   private @Nullable Burst burst;
-  private @Nullable Long rate;
+  private @Nullable Long bytesPerSecond;
 
   void record(Lsn lsn, long atNanos) {
-    Position last = positions.peekLast();
-    if (last != null) {
-      double seconds = (atNanos - last.atNanos()) / 1e9;
-      if (seconds < 1) {
+    Position lastPosition = positions.peekLast();
+    if (lastPosition != null) {
+      double elapsedSeconds = (atNanos - lastPosition.atNanos()) / 1e9;
+      if (elapsedSeconds < 1) {
         return;
       }
-      long bytes = lsn.bytesAheadOf(last.lsn());
-      detectBurst(bytes, seconds, lsn, atNanos);
-      baselineSeconds = Math.min(baselineSeconds, BASELINE_SECONDS) + seconds;
-      usualRate += (bytes - usualRate * seconds) / baselineSeconds;
+      long writtenBytes = lsn.bytesAheadOf(lastPosition.lsn());
+      detectBurst(writtenBytes, elapsedSeconds, lsn, atNanos);
+      baselineSeconds = Math.min(baselineSeconds, BASELINE_SECONDS) + elapsedSeconds;
+      usualRate += (writtenBytes - usualRate * elapsedSeconds) / baselineSeconds;
     }
     positions.addLast(new Position(lsn, atNanos));
     while (positions.size() > 2
-        && (atNanos - positions.getFirst().atNanos()) / 1e9 > RATE_SECONDS) {
+        && (atNanos - positions.getFirst().atNanos()) / 1e9 > RATE_WINDOW_SECONDS) {
       positions.removeFirst();
     }
-    Position first = positions.getFirst();
-    double spanSeconds = (atNanos - first.atNanos()) / 1e9;
-    if (spanSeconds >= MIN_RATE_SECONDS) {
-      rate = Math.round(lsn.bytesAheadOf(first.lsn()) / spanSeconds);
+    Position firstPosition = positions.getFirst();
+    double spanSeconds = (atNanos - firstPosition.atNanos()) / 1e9;
+    if (spanSeconds >= MIN_RATE_WINDOW_SECONDS) {
+      bytesPerSecond = Math.round(lsn.bytesAheadOf(firstPosition.lsn()) / spanSeconds);
     }
   }
 
@@ -63,27 +63,27 @@ final class WalRateTracker {
     if (baselineSeconds < MIN_BASELINE_SECONDS || bytes / seconds < MIN_BURST_RATE) {
       return;
     }
-    Burst current = burst;
-    if (current == null
-        || (atNanos - current.endNanos()) / 1e9 - seconds > BURST_GAP_SECONDS
-        || (atNanos - current.startNanos()) / 1e9 > BASELINE_SECONDS) {
-      current = new Burst(Math.round(usualRate), 0, 0, end, atNanos, atNanos);
+    Burst currentBurst = burst;
+    if (currentBurst == null
+        || (atNanos - currentBurst.endNanos()) / 1e9 - seconds > BURST_GAP_SECONDS
+        || (atNanos - currentBurst.startNanos()) / 1e9 > BASELINE_SECONDS) {
+      currentBurst = new Burst(Math.round(usualRate), 0, 0, end, atNanos, atNanos);
     }
-    if (bytes / seconds >= (double) BURST_FACTOR * current.usualRate()) {
+    if (bytes / seconds >= (double) BURST_FACTOR * currentBurst.usualRate()) {
       burst =
           new Burst(
-              current.usualRate(),
-              current.bytes() + bytes,
-              current.seconds() + seconds,
+              currentBurst.usualRate(),
+              currentBurst.bytes() + bytes,
+              currentBurst.seconds() + seconds,
               end,
-              current.startNanos(),
+              currentBurst.startNanos(),
               atNanos);
     }
   }
 
   /** Returns the mean of the last minute, in bytes per second; null for the first seconds. */
   @Nullable Long rate() {
-    return rate;
+    return bytesPerSecond;
   }
 
   /** Returns the latest burst, if it ended beyond the position. */

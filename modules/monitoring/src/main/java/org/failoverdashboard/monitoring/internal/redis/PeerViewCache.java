@@ -46,7 +46,7 @@ final class PeerViewCache implements PeerViews {
     try {
       PeerView peerView = SharedViewMessage.parsePeerView(message);
       if (!peerView.observer().equals(instanceName)) {
-        store(peerView);
+        storeView(peerView);
       }
     } catch (RuntimeException parseFailure) {
       LOG.log(Level.DEBUG, "Ignored a malformed view from another instance", parseFailure);
@@ -63,12 +63,12 @@ final class PeerViewCache implements PeerViews {
         .toList();
   }
 
-  private void store(PeerView peerView) {
-    Heard before =
+  private void storeView(PeerView peerView) {
+    Heard previousEntry =
         heard.put(
             new Source(peerView.observer(), peerView.cluster()),
             new Heard(peerView, time.nanoTime()));
-    if (before == null || !before.sight().hasSameState(peerView)) {
+    if (previousEntry == null || !previousEntry.sight().hasSameState(peerView)) {
       onChange.accept(peerView);
     }
   }

@@ -23,7 +23,7 @@ final class RedisCounters implements SharedCounters {
 
   private final RedissonClient redis;
   private final Time time;
-  private volatile boolean failed;
+  private volatile boolean lastCallFailed;
   private volatile long failedAtNanos;
 
   RedisCounters(RedissonClient redis, Time time) {
@@ -37,10 +37,10 @@ final class RedisCounters implements SharedCounters {
       return OptionalLong.empty();
     }
     try {
-      RAtomicLong count = redis.getAtomicLong(KEY_PREFIX + key);
-      long now = count.incrementAndGet();
-      count.expire(ttl);
-      failed = false;
+      RAtomicLong counter = redis.getAtomicLong(KEY_PREFIX + key);
+      long now = counter.incrementAndGet();
+      counter.expire(ttl);
+      lastCallFailed = false;
       return OptionalLong.of(now);
     } catch (RuntimeException failure) {
       recordFailure(failure);
@@ -55,14 +55,14 @@ final class RedisCounters implements SharedCounters {
     }
     try {
       RBatch batch = redis.createBatch();
-      Map<String, RFuture<Long>> counts = new HashMap<>();
+      Map<String, RFuture<Long>> countsByKey = new HashMap<>();
       increments.forEach((key, increment) -> {
-        counts.put(key, batch.getAtomicLong(KEY_PREFIX + key).addAndGetAsync(increment));
+        countsByKey.put(key, batch.getAtomicLong(KEY_PREFIX + key).addAndGetAsync(increment));
         var _ = batch.getAtomicLong(KEY_PREFIX + key).expireAsync(ttl);
       });
       batch.execute();
-      failed = false;
-      return counts.entrySet().stream()
+      lastCallFailed = false;
+      return countsByKey.entrySet().stream()
           .collect(
               Collectors.toMap(
                   Map.Entry::getKey, entry -> entry.getValue().toCompletableFuture().join()));
@@ -85,11 +85,11 @@ final class RedisCounters implements SharedCounters {
   }
 
   private boolean isPaused() {
-    return failed && time.nanoTime() - failedAtNanos < PAUSE_AFTER_FAILURE.toNanos();
+    return lastCallFailed && time.nanoTime() - failedAtNanos < PAUSE_AFTER_FAILURE.toNanos();
   }
 
   private void recordFailure(RuntimeException failure) {
-    failed = true;
+    lastCallFailed = true;
     failedAtNanos = time.nanoTime();
     LOG.log(System.Logger.Level.DEBUG, "Cannot update a counter in Redis", failure);
   }

@@ -47,11 +47,11 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private final ThreadFactory threads;
   private final Time time;
   private final ViewWriteQueue viewWriteQueue = new ViewWriteQueue();
-  private final Thread writer;
+  private final Thread writerThread;
   private final AtomicBoolean subscribed = new AtomicBoolean();
   private volatile boolean connected;
   private volatile boolean closed;
-  private boolean failing;
+  private boolean writesFailing;
   private @Nullable Ping lastPing;
 
   RedisLiveStore(
@@ -60,8 +60,8 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
     this.monitoring = monitoring;
     this.threads = threads;
     this.time = time;
-    this.writer = threads.newThread(this::runWriteLoop);
-    writer.setName("share-live-state");
+    this.writerThread = threads.newThread(this::runWriteLoop);
+    writerThread.setName("share-live-state");
   }
 
   /** Creates a store for a URL in the form of {@code FAILOVER_REDIS_URL}. */
@@ -72,7 +72,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   }
 
   public void start() {
-    writer.start();
+    writerThread.start();
   }
 
   /**
@@ -112,11 +112,11 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
     if (!view.diagnosis().kind().primaryLost()) {
       viewWriteQueue.put(view);
     } else if (viewWriteQueue.defer(view)) {
-      threads.newThread(() -> releaseLater(view.id())).start();
+      threads.newThread(() -> releaseWritesLater(view.id())).start();
     }
   }
 
-  private void releaseLater(ClusterId cluster) {
+  private void releaseWritesLater(ClusterId cluster) {
     try {
       time.sleep(FAILOVER_WRITE_DELAY);
     } catch (InterruptedException interrupted) {
@@ -156,18 +156,18 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
 
   @Override
   public synchronized boolean available() {
-    Ping last = lastPing;
-    if (last == null || time.nanoTime() - last.atNanos() > PING_CACHE_TTL.toNanos()) {
-      last = new Ping(ping(), time.nanoTime());
-      lastPing = last;
+    Ping cachedPing = lastPing;
+    if (cachedPing == null || time.nanoTime() - cachedPing.atNanos() > PING_CACHE_TTL.toNanos()) {
+      cachedPing = new Ping(ping(), time.nanoTime());
+      lastPing = cachedPing;
     }
-    return last.answered();
+    return cachedPing.answered();
   }
 
   @Override
   public void close() {
     closed = true;
-    writer.interrupt();
+    writerThread.interrupt();
     redis.shutdown(0, 2, TimeUnit.SECONDS);
   }
 
@@ -200,14 +200,14 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private void runWriteLoop() {
     try {
       while (!Thread.currentThread().isInterrupted()) {
-        write(viewWriteQueue.take());
+        writeView(viewWriteQueue.take());
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void write(ClusterView view) throws InterruptedException {
+  private void writeView(ClusterView view) throws InterruptedException {
     var observation = monitoring.cluster(view.id()).orElse(null);
     if (observation == null) {
       return;
@@ -232,10 +232,10 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   }
 
   private void logAvailabilityChange(boolean failingNow, String reason) {
-    if (failingNow == failing) {
+    if (failingNow == writesFailing) {
       return;
     }
-    failing = failingNow;
+    writesFailing = failingNow;
     if (failingNow) {
       LOG.log(
           Level.WARNING,

@@ -66,8 +66,8 @@ record RedisUrl(
 
   /** Returns the server addresses in Redisson's format. */
   List<String> addresses() {
-    String scheme = tls ? "rediss://" : "redis://";
-    return servers.stream().map(server -> scheme + server).toList();
+    String schemePrefix = tls ? "rediss://" : "redis://";
+    return servers.stream().map(server -> schemePrefix + server).toList();
   }
 
   @Override
@@ -85,10 +85,10 @@ record RedisUrl(
       throw invalidUrl("has a /, ? or # in its password: write %2F, %3F and %23 for them");
     }
     String[] userInfo = atIndex < 0 ? new String[0] : authority.substring(0, atIndex).split(":", 2);
-    int port = topology == Topology.SENTINEL ? DEFAULT_SENTINEL_PORT : DEFAULT_PORT;
+    int defaultPort = topology == Topology.SENTINEL ? DEFAULT_SENTINEL_PORT : DEFAULT_PORT;
     List<HostPort> servers =
         Arrays.stream(authority.substring(atIndex + 1).split(",", -1))
-            .map(server -> parseServer(server, port))
+            .map(server -> parseServer(server, defaultPort))
             .toList();
     if (topology == Topology.SINGLE && servers.size() > 1) {
       throw invalidUrl("lists several servers, which requires sentinel:// or cluster://");
@@ -96,8 +96,8 @@ record RedisUrl(
     return new RedisUrl(
         topology,
         tls,
-        userInfo.length < 2 ? null : decode(userInfo[0]),
-        userInfo.length == 0 ? null : decode(userInfo[userInfo.length - 1]),
+        userInfo.length < 2 ? null : urlDecode(userInfo[0]),
+        userInfo.length == 0 ? null : urlDecode(userInfo[userInfo.length - 1]),
         servers,
         topology == Topology.SENTINEL ? 0 : parseDatabase(topology, uri),
         topology == Topology.SENTINEL ? parseMasterName(uri) : null,
@@ -109,7 +109,7 @@ record RedisUrl(
     String query = uri.getRawQuery() == null ? "" : uri.getRawQuery();
     for (String pair : query.split("&", -1)) {
       if (pair.startsWith(name + "=")) {
-        return decode(pair.substring(name.length() + 1));
+        return urlDecode(pair.substring(name.length() + 1));
       }
     }
     return null;
@@ -151,7 +151,7 @@ record RedisUrl(
   }
 
   /** Decodes like redis-cli: a plus sign is not a space. */
-  private static @Nullable String decode(String text) {
+  private static @Nullable String urlDecode(String text) {
     return text.isEmpty()
         ? null
         : URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
@@ -160,10 +160,10 @@ record RedisUrl(
   private static URI parseUri(String text) {
     try {
       return new URI(text.strip());
-    } catch (URISyntaxException malformed) {
+    } catch (URISyntaxException syntaxError) {
       throw invalidUrl(
           "is not a valid URL: character "
-              + (malformed.getIndex() + 1)
+              + (syntaxError.getIndex() + 1)
               + " must be percent-encoded");
     }
   }

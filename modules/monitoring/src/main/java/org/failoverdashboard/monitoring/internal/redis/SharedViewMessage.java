@@ -76,13 +76,13 @@ record SharedViewMessage(String observer, Instant at, ClusterView view, List<Unu
   }
 
   private static Optional<Unusable> toUnusable(NodeObservations node, long nowNanos, Instant now) {
-    long sinceNanos = node.unusableSince().orElse(nowNanos);
+    long unusableSinceNanos = node.unusableSince().orElse(nowNanos);
     return node.failure()
         .map(failed ->
             new Unusable(
                 node.node().id(),
                 failed.kind(),
-                now.minus(Duration.ofNanos(nowNanos - sinceNanos))));
+                now.minus(Duration.ofNanos(nowNanos - unusableSinceNanos))));
   }
 
   /**
@@ -105,18 +105,18 @@ record SharedViewMessage(String observer, Instant at, ClusterView view, List<Unu
           view.path("diagnosis").path("evidence").asText(),
           toUnusable(document.path("unusable"), names),
           Duration.ZERO);
-    } catch (JsonProcessingException | DateTimeParseException malformed) {
-      throw new IllegalArgumentException("Malformed cluster view message", malformed);
+    } catch (JsonProcessingException | DateTimeParseException parseFailure) {
+      throw new IllegalArgumentException("Malformed cluster view message", parseFailure);
     }
   }
 
   private static List<PeerView.Unusable> toUnusable(JsonNode entries, Map<String, String> names) {
     List<PeerView.Unusable> unusable = new ArrayList<>();
     for (JsonNode entry : entries) {
-      String id = entry.path("node").asText();
+      String nodeId = entry.path("node").asText();
       unusable.add(
           new PeerView.Unusable(
-              names.getOrDefault(id, id),
+              names.getOrDefault(nodeId, nodeId),
               parseKind(FailureKind.class, entry, FailureKind.ERROR),
               Instant.parse(entry.path("since").asText())));
     }

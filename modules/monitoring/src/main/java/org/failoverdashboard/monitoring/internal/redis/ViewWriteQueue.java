@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 final class ViewWriteQueue {
   private final Map<ClusterId, ClusterView> changedViews = new LinkedHashMap<>();
   private final Map<ClusterId, ClusterView> deferredViews = new HashMap<>();
-  private final Map<ClusterId, ClusterView> renewals = new LinkedHashMap<>();
+  private final Map<ClusterId, ClusterView> viewsToRenew = new LinkedHashMap<>();
 
   /** Queues a changed view without blocking. */
   synchronized void put(ClusterView view) {
-    renewals.remove(view.id());
+    viewsToRenew.remove(view.id());
     deferredViews.remove(view.id());
     changedViews.put(view.id(), view);
     notifyAll();
@@ -52,20 +52,20 @@ final class ViewWriteQueue {
   /** Queues an unchanged view to renew its expiry, without blocking. */
   synchronized void renew(ClusterView view) {
     if (!changedViews.containsKey(view.id()) && !deferredViews.containsKey(view.id())) {
-      renewals.put(view.id(), view);
+      viewsToRenew.put(view.id(), view);
       notifyAll();
     }
   }
 
   /** Waits until there is a view, and takes it out. */
   synchronized ClusterView take() throws InterruptedException {
-    while (changedViews.isEmpty() && renewals.isEmpty()) {
+    while (changedViews.isEmpty() && viewsToRenew.isEmpty()) {
       wait();
     }
-    Iterator<ClusterView> next =
-        (changedViews.isEmpty() ? renewals : changedViews).values().iterator();
-    ClusterView view = next.next();
-    next.remove();
+    Iterator<ClusterView> viewIterator =
+        (changedViews.isEmpty() ? viewsToRenew : changedViews).values().iterator();
+    ClusterView view = viewIterator.next();
+    viewIterator.remove();
     return view;
   }
 

@@ -26,14 +26,14 @@ final class LabControlClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final Path file;
+  private final Path controlFile;
   private final BoundedHttpClient http = BoundedHttpClient.create();
 
   /**
-   * @param file written by the lab and readable only by its owner
+   * @param controlFile written by the lab and readable only by its owner
    */
-  LabControlClient(Path file) {
-    this.file = file;
+  LabControlClient(Path controlFile) {
+    this.controlFile = controlFile;
   }
 
   /** Returns each lab node's monitoring address by {@code cluster/node}. */
@@ -53,10 +53,10 @@ final class LabControlClient {
       throws LabRefusedException {
     try {
       Properties properties = new Properties();
-      properties.load(new StringReader(Files.readString(file)));
-      String address = "http://127.0.0.1:" + properties.getProperty("port") + "/" + name;
+      properties.load(new StringReader(Files.readString(controlFile)));
+      String url = "http://127.0.0.1:" + properties.getProperty("port") + "/" + name;
       HttpRequest request =
-          HttpRequest.newBuilder(URI.create(address + toQueryString(parameters)))
+          HttpRequest.newBuilder(URI.create(url + toQueryString(parameters)))
               .timeout(TIMEOUT)
               .header("Authorization", "Bearer " + properties.getProperty("token"))
               .method(method, BodyPublishers.noBody())

@@ -27,22 +27,22 @@ final class LabFaultInjector {
   /** The cached node addresses of the lab. */
   private record Known(Map<String, String> nodeByAddress, long atNanos) {}
 
-  private final @Nullable LabControlClient line;
+  private final @Nullable LabControlClient labClient;
   private final Inventory inventory;
   private final Time time;
   private volatile @Nullable Known known;
 
   /**
-   * @param line null where there is no lab
+   * @param labClient null where there is no lab
    */
-  LabFaultInjector(@Nullable LabControlClient line, Inventory inventory, Time time) {
-    this.line = line;
+  LabFaultInjector(@Nullable LabControlClient labClient, Inventory inventory, Time time) {
+    this.labClient = labClient;
     this.inventory = inventory;
     this.time = time;
   }
 
   boolean isLabNode(String cluster, String node) {
-    return labName(cluster, node).isPresent();
+    return labNodeName(cluster, node).isPresent();
   }
 
   /** Returns the places, with those in the lab marked as real. */
@@ -63,8 +63,8 @@ final class LabFaultInjector {
    */
   void injectFaults(Simulation simulation, Duration duration) throws LabRefusedException {
     for (Place place : simulation.places()) {
-      if (line != null && place.real()) {
-        line.sendCommand("simulate", parameters(simulation, place, duration));
+      if (labClient != null && place.real()) {
+        labClient.sendCommand("simulate", faultParameters(simulation, place, duration));
       }
     }
   }
@@ -72,16 +72,16 @@ final class LabFaultInjector {
   /** Removes the faults. They also expire in the lab, so a failure here is harmless. */
   void removeFaults(Simulation simulation) throws LabRefusedException {
     for (Place place : simulation.places()) {
-      if (line != null && place.real()) {
-        line.sendCommand("end", Map.of("id", faultId(simulation, place)));
+      if (labClient != null && place.real()) {
+        labClient.sendCommand("end", Map.of("id", faultId(simulation, place)));
       }
     }
   }
 
-  private Map<String, String> parameters(Simulation simulation, Place place, Duration duration)
+  private Map<String, String> faultParameters(Simulation simulation, Place place, Duration duration)
       throws LabRefusedException {
     String[] labNameParts =
-        labName(place.cluster(), place.node())
+        labNodeName(place.cluster(), place.node())
             .orElseThrow(() -> new LabRefusedException("The lab has no node " + place.node() + "."))
             .split("/", 2);
     Map<String, String> parameters = new HashMap<>();
@@ -94,11 +94,11 @@ final class LabFaultInjector {
       parameters.put("lag_ms", String.valueOf(simulation.lag().toMillis()));
     }
     if (place.peer() != null) {
-      labName(place.cluster(), place.peer())
+      labNodeName(place.cluster(), place.peer())
           .ifPresent(peer -> parameters.put("peer", peer.substring(peer.indexOf('/') + 1)));
     }
-    if (simulation.target() instanceof SimulationTarget.OfRegion(String code)) {
-      parameters.put("outside", code);
+    if (simulation.target() instanceof SimulationTarget.OfRegion(String regionCode)) {
+      parameters.put("outside", regionCode);
     }
     return parameters;
   }
@@ -107,7 +107,7 @@ final class LabFaultInjector {
     return simulation.id() + "." + place.cluster() + "." + place.node();
   }
 
-  private Optional<String> labName(String cluster, String node) {
+  private Optional<String> labNodeName(String cluster, String node) {
     Map<String, String> labNodes = nodeByAddress();
     return labNodes.isEmpty()
         ? Optional.empty()
@@ -119,21 +119,21 @@ final class LabFaultInjector {
   }
 
   private Map<String, String> nodeByAddress() {
-    Known last = known;
+    Known cachedAddresses = known;
     long now = time.nanoTime();
-    if (last != null && now - last.atNanos() < ADDRESS_CACHE_TTL.toNanos()) {
-      return last.nodeByAddress();
+    if (cachedAddresses != null && now - cachedAddresses.atNanos() < ADDRESS_CACHE_TTL.toNanos()) {
+      return cachedAddresses.nodeByAddress();
     }
-    Map<String, String> nodes = new HashMap<>();
+    Map<String, String> nodesByAddress = new HashMap<>();
     try {
-      if (line != null) {
-        line.addresses().forEach((name, address) -> nodes.put(address, name));
+      if (labClient != null) {
+        labClient.addresses().forEach((name, address) -> nodesByAddress.put(address, name));
       }
     } catch (LabRefusedException labUnavailable) {
       // No fault can be injected while the lab is down.
-      nodes.clear();
+      nodesByAddress.clear();
     }
-    known = new Known(Map.copyOf(nodes), now);
-    return nodes;
+    known = new Known(Map.copyOf(nodesByAddress), now);
+    return nodesByAddress;
   }
 }

@@ -106,7 +106,7 @@ final class RunningSimulations implements FaultSimulationService {
     }
     UUID id = dependencies.ids().next();
     Simulation simulation =
-        query(() -> store.insert(id, validatedSimulation, places, actor, MAX_RUNNING))
+        runQuery(() -> store.insert(id, validatedSimulation, places, actor, MAX_RUNNING))
             .orElseThrow(() ->
                 new InventoryConflictException(
                     "", MAX_RUNNING + " simulations are already running. Stop one first."));
@@ -125,7 +125,7 @@ final class RunningSimulations implements FaultSimulationService {
     try {
       lab.injectFaults(simulation, duration);
     } catch (LabRefusedException refused) {
-      query(() -> store.end(simulation.id(), End.FAILED));
+      runQuery(() -> store.end(simulation.id(), End.FAILED));
       endInLab(simulation);
       refresh();
       throw new InventoryConflictException("target", String.valueOf(refused.getMessage()));
@@ -135,7 +135,7 @@ final class RunningSimulations implements FaultSimulationService {
   @Override
   public void stop(UUID id, Actor actor) {
     Simulation simulation =
-        query(() -> store.end(id, End.STOPPED))
+        runQuery(() -> store.end(id, End.STOPPED))
             .orElseThrow(
                 () -> new NotInInventoryException("Simulation " + id + " is not running."));
     finish(simulation, actor, "was stopped");
@@ -145,8 +145,8 @@ final class RunningSimulations implements FaultSimulationService {
   @Override
   public int stopAll(Actor actor) {
     int count = 0;
-    for (Simulation simulation : query(store::findRunning)) {
-      if (query(() -> store.end(simulation.id(), End.STOPPED)).isPresent()) {
+    for (Simulation simulation : runQuery(store::findRunning)) {
+      if (runQuery(() -> store.end(simulation.id(), End.STOPPED)).isPresent()) {
         finish(simulation, actor, "was stopped");
         count++;
       }
@@ -176,12 +176,12 @@ final class RunningSimulations implements FaultSimulationService {
   }
 
   private void replaceRunning(List<Simulation> now) {
-    List<Simulation> before = running;
-    if (now.equals(before)) {
+    List<Simulation> previousSimulations = running;
+    if (now.equals(previousSimulations)) {
       return;
     }
     running = List.copyOf(now);
-    List<Simulation> endedSimulations = new ArrayList<>(before);
+    List<Simulation> endedSimulations = new ArrayList<>(previousSimulations);
     endedSimulations.removeAll(now);
     endedSimulations.forEach(this::endInLab);
     dependencies.changed().run();
@@ -227,7 +227,7 @@ final class RunningSimulations implements FaultSimulationService {
                     "real", simulation.real())));
   }
 
-  private <T> T query(SqlErrors.Query<T> query) {
+  private <T> T runQuery(SqlErrors.Query<T> query) {
     dependencies.control().requireMigrated();
     try {
       return query.run();

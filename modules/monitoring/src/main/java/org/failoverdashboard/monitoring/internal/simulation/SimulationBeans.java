@@ -42,11 +42,11 @@ class SimulationBeans {
       Event<SimulationsChanged> changed,
       IdGenerator idGenerator,
       Time time) {
-    LabControlClient line =
+    LabControlClient labClient =
         labControlFile.map(file -> new LabControlClient(Path.of(file))).orElse(null);
     return new RunningSimulations(
         new SimulationStore(database),
-        new LabFaultInjector(line, inventory, time),
+        new LabFaultInjector(labClient, inventory, time),
         new SimulationDependencies(
             control,
             inventory,

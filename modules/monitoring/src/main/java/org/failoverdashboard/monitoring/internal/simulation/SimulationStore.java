@@ -76,7 +76,7 @@ final class SimulationStore {
       Actor actor,
       int maxRunning)
       throws SQLException {
-    return query(
+    return querySimulations(
             INSERT_SQL,
             id,
             validatedSimulation.fault().name(),
@@ -94,20 +94,20 @@ final class SimulationStore {
 
   /** Returns the running simulations, newest first. */
   List<Simulation> findRunning() throws SQLException {
-    return query(SELECT_RUNNING_SQL);
+    return querySimulations(SELECT_RUNNING_SQL);
   }
 
   /** Ends a simulation; empty if it was not running. */
   Optional<Simulation> end(UUID id, End end) throws SQLException {
-    return query(END_SQL, end.name(), id).stream().findFirst();
+    return querySimulations(END_SQL, end.name(), id).stream().findFirst();
   }
 
   /** Ends the expired simulations and returns those that this call ended. */
   List<Simulation> endExpired() throws SQLException {
-    return query(END_EXPIRED_SQL);
+    return querySimulations(END_EXPIRED_SQL);
   }
 
-  private List<Simulation> query(String sql, Object... parameters) throws SQLException {
+  private List<Simulation> querySimulations(String sql, Object... parameters) throws SQLException {
     return Sql.list(database, sql, SimulationStore::parseRow, parameters);
   }
 

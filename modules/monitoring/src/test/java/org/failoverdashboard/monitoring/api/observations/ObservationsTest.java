@@ -50,7 +50,7 @@ class ObservationsTest {
   }
 
   @Test
-  void responseDoesNotCountAfterLaterFailure() {
+  void nodeDoesNotCountAsRespondingAfterLaterFailedProbe() {
     observationScenario
         .at(200)
         .responds("us", standbyOf("eu", "0/1000"))
@@ -113,7 +113,7 @@ class ObservationsTest {
   }
 
   @Test
-  void primaryAndOthersFollowPublishedPrimary() {
+  void observedPrimaryIsAlwaysThePublishedPrimary() {
     assertThat(otherNodeNames(observationScenario.observations())).containsExactly("us", "ap");
     observationScenario.withPrimary("ap");
     assertThat(otherNodeNames(observationScenario.observations())).containsExactly("eu", "us");
@@ -144,7 +144,7 @@ class ObservationsTest {
   }
 
   @Test
-  void observationBecomesStaleAfterLimit() {
+  void observationBecomesStaleAfterMaximumAge() {
     Duration limit = observationScenario.observations().staleAfter();
 
     assertThat(

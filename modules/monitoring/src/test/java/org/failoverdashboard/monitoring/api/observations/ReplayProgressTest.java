@@ -28,7 +28,7 @@ class ReplayProgressTest {
     ", '', false",
     ", , false"
   })
-  void isCompleteOnceLocalWalIsReplayed(
+  void replayIsCompleteOnceLocalWalIsReplayed(
       @Nullable String receiveLsn, @Nullable String startupWait, boolean complete) {
     Lsn end = receiveLsn == null ? null : Lsn.parse(receiveLsn);
 
@@ -75,7 +75,7 @@ class ReplayProgressTest {
   }
 
   @Test
-  void remembersHighestReportedPosition() {
+  void remembersHighestReportedWalPosition() {
     ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us");
     observationScenario.responds(
         "us", withReplayProgress(standbyOf("eu", "0/2010"), progressAt("0/2010")));
@@ -99,7 +99,7 @@ class ReplayProgressTest {
     "it came back with less, 0/2800, 0/3000, 0/3000",
     "it is away, , 0/3000, 0/3000"
   })
-  void expectsWalConfirmedUnderSharedNameUnlessAnotherStandbyHasIt(
+  void standbyIsExpectedToHoldSharedNameWalUnlessAnotherDoes(
       String description, @Nullable String usPosition, String apExpectedLsn, String usExpectedLsn) {
     Lsn lsn = Lsn.parse("0/3000");
     ObservationScenario observationScenario =
@@ -145,7 +145,7 @@ class ReplayProgressTest {
 
   /** Only a connected receiver reports that name. */
   @Test
-  void nameFromServiceFileIsKept() {
+  void keepsApplicationNameFromServiceFile() {
     ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us");
     observationScenario.responds("us", withReceiverName("db_us", standbyOf("eu", "0/1000")));
     observationScenario.responds("us", withReceiverName(null, standbyOf("eu", "0/1000")));

@@ -23,7 +23,7 @@ class SynchronousSettingTest {
           anyone               | 1 | anyone
           "nobody, ANY 1 (a, ""b"")" | 1 | nobody, any 1 (a, "b")
           """)
-  void parsesSettingLikePostgresql(String setting, int requiredCount, String names) {
+  void parsesSynchronousStandbyNamesLikePostgres(String setting, int requiredCount, String names) {
     SynchronousSetting parsedSetting = SynchronousSetting.of(setting);
 
     assertThat(parsedSetting.needed()).isEqualTo(requiredCount);

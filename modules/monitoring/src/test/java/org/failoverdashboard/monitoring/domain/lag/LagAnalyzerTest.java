@@ -70,7 +70,7 @@ class LagAnalyzerTest {
   }
 
   @Test
-  void briefSpikeIsNotAnalyzed() {
+  void briefLagSpikeIsNotAnalyzed() {
     simulate(2, 60, 0, 0);
     assertThat(analysis()).isNull();
     simulate(2, 0, 200, 200);
@@ -94,7 +94,7 @@ class LagAnalyzerTest {
   }
 
   @Test
-  void noisyConstantBacklogIsNotCatchingUp() {
+  void noisyConstantBacklogIsNotForecastToCatchUp() {
     simulate(30, 4, 0, 99);
     Random random = new Random(1);
     for (int second = 0; second < 1_000; second++) {
@@ -104,7 +104,7 @@ class LagAnalyzerTest {
   }
 
   @Test
-  void causeChangesOnlyIfTheNewEvidenceLasts() {
+  void lagCauseChangesOnlyIfNewEvidencePersists() {
     simulate(20, 4, 1, 99);
     waits = new WaitSample("", "IO/WalSync", List.of());
     simulate(4, 4, 1, 99);
@@ -121,7 +121,7 @@ class LagAnalyzerTest {
   }
 
   @Test
-  void causeSurvivesAShortGapInSamplingButNotALongOne() {
+  void lagCauseIsKeptOnlyAcrossShortSamplingGaps() {
     simulate(20, 4, 1, 99);
     waits = null;
     simulate(10, 4, 1, 99);
@@ -147,7 +147,7 @@ class LagAnalyzerTest {
   }
 
   @Test
-  void burstIsTheCauseOnlyWhileTheStandbyIsFast() {
+  void walBurstIsLagCauseOnlyWhileStandbyReplaysQuickly() {
     simulate(60, 2, 20, 99);
     simulate(20, 100, 20, 99);
     simulate(40, 2, 20, 99);
@@ -158,13 +158,13 @@ class LagAnalyzerTest {
   }
 
   @Test
-  void constantHighLoadIsNoBurst() {
+  void constantHighLoadIsNotReportedAsWalBurst() {
     simulate(60, 100, 50, 99);
     assertThat(analysis().cause()).isEqualTo(LagCause.NETWORK);
   }
 
   @Test
-  void pauseNeedsNoQueriesAndIsNotReportedAfterTheResume() {
+  void pausedReplayNeedsNoQueriesAndIsNotReportedAfterResuming() {
     paused = true;
     simulate(20, 4, 99, 0);
     assertThat(analysis().cause()).isEqualTo(LagCause.REPLAY_PAUSED);
@@ -176,7 +176,7 @@ class LagAnalyzerTest {
   }
 
   @Test
-  void applyDelayExplainsOnlyLagOfItsOwnLength() {
+  void applyDelayIsCauseOnlyWhenLagMatchesIt() {
     delay = "1min";
     simulate(60, 4, 99, 0);
     assertThat(analysis().cause()).isEqualTo(LagCause.REPLAY_DELAYED);
@@ -185,14 +185,14 @@ class LagAnalyzerTest {
   }
 
   @Test
-  void cascadedStandbyPointsToItsUpstream() {
+  void cascadingStandbyLagIsAttributedToItsUpstream() {
     simulate(20, 4, 1, 99);
     assertThat(view(2).lagAnalysis().cause()).isEqualTo(LagCause.NETWORK);
     assertThat(view(2).lagAnalysis().summary()).contains("upstream standby b");
   }
 
   @Test
-  void restartDiscardsTheMeasurements() {
+  void restartDiscardsLagMeasurements() {
     simulate(20, 4, 1, 99);
     startedAt = time.now();
     simulate(1, 4, 1, 99);

@@ -36,7 +36,7 @@ class PeerViewCacheTest {
   }
 
   @Test
-  void notifiesOnlyOnChange() {
+  void notifiesListenersOnlyWhenPeerViewChanges() {
     cache.onMessage(messageFrom("two"));
     cache.onMessage(messageFrom("two"));
     observationScenario.at(100).fails("us", FailureKind.REFUSED);

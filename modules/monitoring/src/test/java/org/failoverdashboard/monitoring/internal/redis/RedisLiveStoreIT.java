@@ -156,7 +156,7 @@ class RedisLiveStoreIT {
 
   /** Uses the exact command from the manual. */
   @Test
-  void documentedAclIsSufficient(@TempDir Path directory) throws Exception {
+  void documentedAclGrantsAllRequiredPermissions(@TempDir Path directory) throws Exception {
     String command = "ACL SETUSER ";
     String user =
         Files.readString(Path.of("../../docs/reference/security.md"))
@@ -267,7 +267,7 @@ class RedisLiveStoreIT {
   }
 
   @Test
-  void sharingNeverWaitsForRedis() {
+  void sharingViewsNeverWaitsForRedis() {
     List<ClusterView> views = List.of(monitoring.view());
     long startNanos = time.nanoTime();
     for (int i = 0; i < 10_000; i++) {

@@ -33,7 +33,7 @@ class RedisTopologiesIT {
       new StubMonitoringService(ObservationScenario.healthy("eu", "us"));
 
   @Test
-  void sentinelsWithTheirOwnPasswordSurviveMasterFailure() {
+  void viewSharingSurvivesMasterFailureWithSeparateSentinelPassword() {
     try (RedisProcesses redis =
         RedisProcesses.behindSentinels(directory, time, Names.ADDRESSES, Optional.empty())) {
       redis.requireSentinelPassword("a&b");
@@ -43,7 +43,7 @@ class RedisTopologiesIT {
   }
 
   @Test
-  void clusterSharingSurvivesMasterFailure() {
+  void viewSharingSurvivesMasterFailureInRedisCluster() {
     try (RedisProcesses redis =
         RedisProcesses.cluster(directory, time, Names.ADDRESSES, Optional.empty())) {
       assertSharingSurvivesKill(
@@ -54,7 +54,7 @@ class RedisTopologiesIT {
   /** Certificates that name what these servers call each other, and nothing else. */
   @ParameterizedTest
   @CsvSource({"ADDRESSES, ip:127.0.0.1", "HOSTS, dns:localhost"})
-  void sentinelSharingWorksOverTls(Names names, String subjectAltName) {
+  void viewSharingWorksOverTlsWithSentinel(Names names, String subjectAltName) {
     CertificateAuthority authority = CertificateAuthority.in(directory.resolve("authority"));
     Optional<ServerCertificate> certificate = Optional.of(authority.sign("redis", subjectAltName));
     try (RedisProcesses redis =
@@ -67,7 +67,7 @@ class RedisTopologiesIT {
   @ParameterizedTest
   @CsvSource({"ADDRESSES, ip:127.0.0.1", "HOSTS, dns:localhost"})
   @Tag("long")
-  void clusterSharingWorksOverTls(Names names, String subjectAltName) {
+  void viewSharingWorksOverTlsWithRedisCluster(Names names, String subjectAltName) {
     CertificateAuthority authority = CertificateAuthority.in(directory.resolve("authority"));
     Optional<ServerCertificate> certificate = Optional.of(authority.sign("redis", subjectAltName));
     try (RedisProcesses redis = RedisProcesses.cluster(directory, time, names, certificate)) {

@@ -29,7 +29,7 @@ class RedisUrlTest {
 
   /** As redis-cli does. */
   @Test
-  void keepsPlusSignAndParsesDatabase() {
+  void keepsPlusSignInPasswordAndParsesDatabaseNumber() {
     RedisUrl url = RedisUrl.parse("redis://:a+b%2Bc@localhost/2");
 
     assertThat(url.password()).isEqualTo("a+b+c");
@@ -74,7 +74,7 @@ class RedisUrlTest {
   }
 
   @Test
-  void parsesSentinels() {
+  void parsesUrlWithSentinelAddresses() {
     RedisUrl url = RedisUrl.parse("sentinel://:pw@s1:26380,s2/main");
 
     assertThat(url.topology()).isEqualTo(Topology.SENTINEL);

@@ -24,7 +24,7 @@ class ViewChangeFilterTest {
   }
 
   @Test
-  void ignoresChangedEvidence() {
+  void changedEvidenceAloneIsNotViewChange() {
     viewChangeFilter.hasChanged(view(1, Diagnosis.Kind.HEALTHY, "one"));
 
     assertThat(viewChangeFilter.hasChanged(view(1, Diagnosis.Kind.HEALTHY, "another"))).isFalse();

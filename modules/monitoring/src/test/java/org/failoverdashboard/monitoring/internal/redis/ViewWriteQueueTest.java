@@ -29,7 +29,7 @@ class ViewWriteQueueTest {
   }
 
   @Test
-  void changesAreTakenBeforeRenewals() throws InterruptedException {
+  void changedViewsAreDequeuedBeforeRenewals() throws InterruptedException {
     ClusterView renewedView = view("orders", 1);
     ClusterView changedView = view("catalog", 1);
     viewWriteQueue.renew(renewedView);
@@ -52,7 +52,7 @@ class ViewWriteQueueTest {
   }
 
   @Test
-  void deferredViewIsTakenAfterRelease() throws InterruptedException {
+  void deferredViewIsDequeuedOnceReleased() throws InterruptedException {
     assertThat(viewWriteQueue.defer(view("orders", 1))).isTrue();
     assertThat(viewWriteQueue.defer(view("orders", 2))).isFalse();
     viewWriteQueue.renew(view("orders", 1));

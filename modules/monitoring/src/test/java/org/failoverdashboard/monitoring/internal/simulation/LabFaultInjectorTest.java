@@ -72,7 +72,7 @@ class LabFaultInjectorTest {
   }
 
   @Test
-  void sendsOnlyLabNodesUsingLabNames() throws LabRefusedException {
+  void injectsFaultsOnlyIntoLabNodesUsingLabNames() throws LabRefusedException {
     Simulation simulation = simulation(List.of(place("n1", false), place("n2", true)));
 
     lab.injectFaults(simulation, Duration.ofSeconds(60));

@@ -10,16 +10,16 @@ import org.failoverdashboard.common.text.Resources;
  * public region lists.
  */
 public final class CloudRegions {
-  private static final List<RegionForm> ALL = loadRegions();
+  private static final List<RegionForm> ALL_REGIONS = loadRegions();
 
   private CloudRegions() {}
 
   public static List<RegionForm> all() {
-    return ALL;
+    return ALL_REGIONS;
   }
 
   public static Optional<RegionForm> of(String code) {
-    return ALL.stream().filter(region -> code.equals(region.code())).findFirst();
+    return ALL_REGIONS.stream().filter(region -> code.equals(region.code())).findFirst();
   }
 
   private static List<RegionForm> loadRegions() {

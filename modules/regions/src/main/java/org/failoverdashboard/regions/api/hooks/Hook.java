@@ -30,18 +30,18 @@ public enum Hook {
 
   /** Returns the names of the placeholders that the command may use. */
   public List<String> placeholders() {
-    Stream<String> specificNames =
+    Stream<String> specificPlaceholders =
         switch (this) {
           case FENCE, FENCE_TEST, RESTART -> nodePlaceholders("node");
           case BEFORE_PROMOTION, AFTER_PROMOTION ->
               Stream.concat(nodePlaceholders("old_primary"), nodePlaceholders("new_primary"));
           case AFTER_FAILURE -> Stream.concat(nodePlaceholders("old_primary"), Stream.of("rule"));
         };
-    Stream<String> commonNames =
+    Stream<String> commonPlaceholders =
         this == FENCE_TEST || this == RESTART
             ? Stream.of("cluster")
             : Stream.of("cluster", "operation", "incident", "term");
-    return Stream.concat(commonNames, specificNames).toList();
+    return Stream.concat(commonPlaceholders, specificPlaceholders).toList();
   }
 
   /** Returns the placeholder values that describe a node in the given role. */

@@ -20,7 +20,7 @@ import org.failoverdashboard.common.settings.Setting;
 /** Parses the fence, restart and hook commands, for the launcher's check and for the server. */
 public final class HookSettings {
 
-  private static final List<Setting> TIMEOUTS =
+  private static final List<Setting> TIMEOUT_SETTINGS =
       List.of(Setting.FENCE_TIMEOUT, Setting.HOOK_TIMEOUT, Setting.RESTART_TIMEOUT);
   private static final String CLUSTER_SEPARATOR = "_FOR_";
   private static final Pattern CLUSTER_SUFFIX = Pattern.compile(CLUSTER_SEPARATOR + "[A-Z0-9_]+$");
@@ -29,7 +29,7 @@ public final class HookSettings {
   /** An empty list disables the command. */
   private final Map<String, List<String>> commands = new TreeMap<>();
 
-  private final Map<String, Duration> timeouts = new HashMap<>();
+  private final Map<String, Duration> timeoutsBySetting = new HashMap<>();
   private final boolean empty;
 
   /**
@@ -42,7 +42,7 @@ public final class HookSettings {
         hookOf(name)
             .ifPresentOrElse(
                 hook -> commands.put(name, parseCommand(hook, name, value.strip())),
-                () -> timeouts.put(name, parseTimeout(name, value.strip())));
+                () -> timeoutsBySetting.put(name, parseTimeout(name, value.strip())));
       }
     });
     commands.forEach(this::rejectFenceAsTest);
@@ -53,7 +53,7 @@ public final class HookSettings {
   /** Whether this is a command or its timeout, with or without a cluster suffix. */
   public static boolean isSetting(String name) {
     return hookOf(name).isPresent()
-        || TIMEOUTS.stream().map(Setting::variable).anyMatch(baseName(name)::equals);
+        || TIMEOUT_SETTINGS.stream().map(Setting::variable).anyMatch(baseName(name)::equals);
   }
 
   /** Whether no command takes part in failovers. */
@@ -83,18 +83,18 @@ public final class HookSettings {
           case RESTART -> Setting.RESTART_TIMEOUT;
           case BEFORE_PROMOTION, AFTER_PROMOTION, AFTER_FAILURE -> Setting.HOOK_TIMEOUT;
         };
-    return timeouts.getOrDefault(
+    return timeoutsBySetting.getOrDefault(
         setting.variable() + clusterSuffix(cluster),
-        timeouts.getOrDefault(setting.variable(), setting.parse(Duration.class, null)));
+        timeoutsBySetting.getOrDefault(setting.variable(), setting.parse(Duration.class, null)));
   }
 
   /** Returns the commands that are set for a cluster other than the given ones. */
   public List<String> unused(List<String> clusters) {
-    Set<String> suffixes =
+    Set<String> clusterSuffixes =
         clusters.stream().map(HookSettings::clusterSuffix).collect(Collectors.toSet());
     return commands.keySet().stream()
         .filter(name -> !name.equals(baseName(name)))
-        .filter(name -> !suffixes.contains(name.substring(baseName(name).length())))
+        .filter(name -> !clusterSuffixes.contains(name.substring(baseName(name).length())))
         .toList();
   }
 
@@ -115,12 +115,12 @@ public final class HookSettings {
 
   private List<String> commandTemplate(Hook hook, String cluster) {
     // The installation's test says nothing about a cluster's own fence command.
-    boolean inherits =
+    boolean inheritsCommand =
         hook != Hook.FENCE_TEST
             || !commands.containsKey(Hook.FENCE.setting() + clusterSuffix(cluster));
     return commands.getOrDefault(
         hook.setting() + clusterSuffix(cluster),
-        inherits ? commands.getOrDefault(hook.setting(), List.of()) : List.of());
+        inheritsCommand ? commands.getOrDefault(hook.setting(), List.of()) : List.of());
   }
 
   private void rejectFenceAsTest(String name, List<String> arguments) {
@@ -174,19 +174,19 @@ public final class HookSettings {
   private static List<String> splitArguments(String name, String text) {
     List<String> arguments = new ArrayList<>();
     StringBuilder argument = new StringBuilder();
-    char quote = 0;
+    char openQuote = 0;
     for (int i = 0; i < text.length(); i++) {
-      char next = text.charAt(i);
-      if (quote == 0 ? next == '"' || next == '\'' : next == quote) {
-        quote = quote == 0 ? next : 0;
-      } else if (quote != 0 || !Character.isWhitespace(next)) {
-        argument.append(next);
+      char character = text.charAt(i);
+      if (openQuote == 0 ? character == '"' || character == '\'' : character == openQuote) {
+        openQuote = openQuote == 0 ? character : 0;
+      } else if (openQuote != 0 || !Character.isWhitespace(character)) {
+        argument.append(character);
       } else if (!Character.isWhitespace(text.charAt(i - 1))) {
         arguments.add(argument.toString());
         argument.setLength(0);
       }
     }
-    if (quote != 0) {
+    if (openQuote != 0) {
       throw new IllegalArgumentException(name + " has an unclosed quote.");
     }
     arguments.add(argument.toString());

@@ -43,16 +43,16 @@ public record PatroniApi(
 
   /** Parses an address, or returns empty if it is malformed. */
   public static Optional<PatroniApi> parse(String text) {
-    Matcher address = URL_PATTERN.matcher(text.strip());
-    if (!address.matches() || Integer.parseInt(address.group(4)) > MAX_PORT) {
+    Matcher urlMatcher = URL_PATTERN.matcher(text.strip());
+    if (!urlMatcher.matches() || Integer.parseInt(urlMatcher.group(4)) > MAX_PORT) {
       return Optional.empty();
     }
     return Optional.of(
         new PatroniApi(
-            address.group(1).equals("https"),
-            Integer.parseInt(address.group(4)),
-            address.group(2),
-            address.group(3)));
+            urlMatcher.group(1).equals("https"),
+            Integer.parseInt(urlMatcher.group(4)),
+            urlMatcher.group(2),
+            urlMatcher.group(3)));
   }
 
   /** A copy with another password. */
@@ -67,9 +67,9 @@ public record PatroniApi(
 
   /** Returns a copy with the hosts and password from a {@link #secret} value. */
   public PatroniApi withSecret(String secret) {
-    int end = secret.indexOf('\n');
-    List<String> hosts = List.of(secret.substring(0, end).split(" "));
-    return new PatroniApi(tls, port, user, secret.substring(end + 1), hosts);
+    int newlineIndex = secret.indexOf('\n');
+    List<String> hosts = List.of(secret.substring(0, newlineIndex).split(" "));
+    return new PatroniApi(tls, port, user, secret.substring(newlineIndex + 1), hosts);
   }
 
   /** Whether authenticated requests may be sent to this node. */

@@ -19,8 +19,8 @@ public record DailyWindow(LocalTime from, LocalTime to) {
       return Optional.empty();
     }
     String[] times = text.split("-", -1);
-    DailyWindow hours = new DailyWindow(LocalTime.parse(times[0]), LocalTime.parse(times[1]));
-    return Optional.of(hours).filter(it -> !it.length().isZero());
+    DailyWindow window = new DailyWindow(LocalTime.parse(times[0]), LocalTime.parse(times[1]));
+    return Optional.of(window).filter(it -> !it.length().isZero());
   }
 
   public Duration length() {
@@ -32,9 +32,9 @@ public record DailyWindow(LocalTime from, LocalTime to) {
   public Instant beginning(Instant now) {
     Instant startToday =
         now.atOffset(ZoneOffset.UTC).toLocalDate().atTime(from).toInstant(ZoneOffset.UTC);
-    Instant before = startToday.minus(DAY);
-    if (now.isBefore(before.plus(length()))) {
-      return before;
+    Instant startYesterday = startToday.minus(DAY);
+    if (now.isBefore(startYesterday.plus(length()))) {
+      return startYesterday;
     }
     return now.isBefore(startToday.plus(length())) ? startToday : startToday.plus(DAY);
   }

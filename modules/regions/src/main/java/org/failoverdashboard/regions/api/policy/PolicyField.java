@@ -92,20 +92,20 @@ public enum PolicyField {
 
   /** Returns the declared value, or null if the form omits the field. */
   public @Nullable Object of(PolicyForm form) {
-    return Shape.FORM.component(form, ordinal());
+    return Shape.FORM.recordComponent(form, ordinal());
   }
 
   /** Returns all fields by name, with the types used in documents. */
   public static Map<String, Object> all(Policy policy) {
-    Map<String, Object> values = new LinkedHashMap<>();
+    Map<String, Object> valuesByKey = new LinkedHashMap<>();
     for (PolicyField field : values()) {
-      values.put(field.key(), field.valueIn(policy));
+      valuesByKey.put(field.key(), field.valueIn(policy));
     }
-    return values;
+    return valuesByKey;
   }
 
   private Object valueIn(Policy policy) {
-    return switch (component(policy, ordinal())) {
+    return switch (recordComponent(policy, ordinal())) {
       case Duration duration -> duration.toMillis();
       case FailureResponse response -> response.word();
       case TimingProfile profile -> profile.word();
@@ -127,7 +127,7 @@ public enum PolicyField {
         field -> {
           Object formValue = field.of(form);
           Object value = formValue == null ? null : field.toPolicyValue(formValue);
-          return value == null ? component(fallback, field.ordinal()) : value;
+          return value == null ? recordComponent(fallback, field.ordinal()) : value;
         });
   }
 
@@ -142,7 +142,7 @@ public enum PolicyField {
   Policy withValue(Policy policy, Object other) {
     return build(
         Shape.POLICY,
-        field -> field == this ? toPolicyValue(other) : component(policy, field.ordinal()));
+        field -> field == this ? toPolicyValue(other) : recordComponent(policy, field.ordinal()));
   }
 
   PolicyForm withValue(PolicyForm form, @Nullable Object other) {
@@ -170,8 +170,8 @@ public enum PolicyField {
         : formValue;
   }
 
-  private static @Nullable Object component(Policy policy, int position) {
-    return Shape.POLICY.component(policy, position);
+  private static @Nullable Object recordComponent(Policy policy, int position) {
+    return Shape.POLICY.recordComponent(policy, position);
   }
 
   private static <T extends Record> T build(
@@ -199,7 +199,7 @@ public enum PolicyField {
       }
     }
 
-    @Nullable Object component(T record, int position) {
+    @Nullable Object recordComponent(T record, int position) {
       try {
         return accessors.get(position).invoke(record);
       } catch (ReflectiveOperationException e) {

@@ -46,8 +46,8 @@ public enum TimingProfile {
   /** Returns the policy with this profile and its delays. Overridden delays are reset. */
   public Policy applyTo(Policy policy) {
     Policy newPolicy = policy.with(PolicyField.PROFILE, word());
-    for (Map.Entry<PolicyField, Long> delay : delays().entrySet()) {
-      newPolicy = newPolicy.with(delay.getKey(), delay.getValue());
+    for (Map.Entry<PolicyField, Long> delayEntry : delays().entrySet()) {
+      newPolicy = newPolicy.with(delayEntry.getKey(), delayEntry.getValue());
     }
     return newPolicy;
   }

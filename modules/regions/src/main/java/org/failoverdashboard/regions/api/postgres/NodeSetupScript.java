@@ -21,7 +21,7 @@ public record NodeSetupScript(String sql, String hba, String command) {
    * @param port selects the server if its host runs several
    */
   public static NodeSetupScript of(String user, String database, String address, int port) {
-    String role = quoteIdentifier(user);
+    String quotedRole = quoteIdentifier(user);
     String sql =
         """
         %s
@@ -30,7 +30,7 @@ public record NodeSetupScript(String sql, String hba, String command) {
         SET password_encryption = 'scram-sha-256';
         \\password %s
         """
-            .formatted(ROLES_SQL, role, role, role);
+            .formatted(ROLES_SQL, quotedRole, quotedRole, quotedRole);
     String netmask = address.contains(":") ? "/128" : "/32";
     String hbaLine =
         "hostssl  %s  %s  %s%s  scram-sha-256"

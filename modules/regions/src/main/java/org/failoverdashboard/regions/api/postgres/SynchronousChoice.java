@@ -27,18 +27,18 @@ public record SynchronousChoice(
    */
   public Cluster applyTo(Cluster cluster) {
     Policy policy = cluster.policy();
-    boolean managed = policy.managesSynchronousStandbys();
+    boolean managesStandbys = policy.managesSynchronousStandbys();
     SynchronousGoal effectiveGoal =
         Objects.requireNonNullElse(
-            goal, managed ? policy.synchronousGoal() : SynchronousGoal.REGION);
-    long regions =
+            goal, managesStandbys ? policy.synchronousGoal() : SynchronousGoal.REGION);
+    long regionCount =
         cluster.nodes().stream()
             .filter(it -> it.promotion() != Promotion.NEVER || it.id().equals(cluster.primary()))
             .map(Node::region)
             .distinct()
             .count();
     NoStandbyAction fallback =
-        !managed && effectiveGoal == SynchronousGoal.REGION && regions == 2
+        !managesStandbys && effectiveGoal == SynchronousGoal.REGION && regionCount == 2
             ? NoStandbyAction.CONTINUE
             : policy.onNoStandby();
     return cluster.with(

@@ -87,7 +87,7 @@ public final class TopologyWalker {
   private final Deque<CandidateAddress> pendingAddresses = new ArrayDeque<>();
   private final Set<List<String>> visitedKeys = new HashSet<>();
   private final Set<String> keys = new TreeSet<>();
-  private final Map<String, Known> known = new HashMap<>();
+  private final Map<String, Known> serversByStartTime = new HashMap<>();
   private final List<Known> orderedServers = new ArrayList<>();
   private final List<Missing> missing = new ArrayList<>();
   private final List<String> upstreamNotes = new ArrayList<>();
@@ -104,11 +104,11 @@ public final class TopologyWalker {
    * @param seed the server to begin with, which answered {@code first}
    */
   public Result from(HostPort seed, ServerFacts first) {
-    visit(new CandidateAddress(null, seed, seed.host()), first);
+    visitServer(new CandidateAddress(null, seed, seed.host()), first);
     while (!pendingAddresses.isEmpty() && orderedServers.size() < MAX_SERVERS) {
       CandidateAddress candidateAddress = pendingAddresses.removeFirst();
       if (visitedKeys.add(candidateAddress.identityKey())) {
-        follow(candidateAddress, first.systemIdentifier());
+        followAddress(candidateAddress, first.systemIdentifier());
       } else if (candidateAddress.name() != null) {
         recordMissing(
             new CandidateAddress(candidateAddress.name(), candidateAddress.address(), null),
@@ -126,7 +126,7 @@ public final class TopologyWalker {
     return new Result(first.systemIdentifier(), servers(), List.copyOf(notes), List.copyOf(keys));
   }
 
-  private void follow(CandidateAddress candidateAddress, String systemIdentifier) {
+  private void followAddress(CandidateAddress candidateAddress, String systemIdentifier) {
     if (!canBeDeclared(candidateAddress.address())) {
       recordMissing(candidateAddress, "a node needs a host name or an IPv4 address");
       return;
@@ -136,27 +136,27 @@ public final class TopologyWalker {
       case Answer.Facts(ServerFacts facts)
           when !facts.systemIdentifier().equals(systemIdentifier) ->
           recordMissing(candidateAddress, "that server belongs to another cluster");
-      case Answer.Facts(ServerFacts facts) -> visit(candidateAddress, facts);
+      case Answer.Facts(ServerFacts facts) -> visitServer(candidateAddress, facts);
     }
   }
 
-  private void visit(CandidateAddress candidateAddress, ServerFacts facts) {
-    Known before = known.get(facts.startedAt());
+  private void visitServer(CandidateAddress candidateAddress, ServerFacts facts) {
+    Known before = serversByStartTime.get(facts.startedAt());
     if (before != null) {
       handleKnownServer(candidateAddress, before);
       return;
     }
-    String name = candidateAddress.name() == null ? facts.ownName() : candidateAddress.name();
-    Known server = new Known(name, candidateAddress.address(), facts);
-    known.put(facts.startedAt(), server);
+    String serverName = candidateAddress.name() == null ? facts.ownName() : candidateAddress.name();
+    Known server = new Known(serverName, candidateAddress.address(), facts);
+    serversByStartTime.put(facts.startedAt(), server);
     orderedServers.add(server);
-    HostPort sender = facts.sender();
-    if (sender != null) {
-      keys.add(sender.host());
+    HostPort senderAddress = facts.sender();
+    if (senderAddress != null) {
+      keys.add(senderAddress.host());
       // A standby found through its upstream needs no lookup of that upstream, whose address
       // may be internal.
       if (candidateAddress.name() == null) {
-        pendingAddresses.addFirst(new CandidateAddress(null, sender, sender.host()));
+        pendingAddresses.addFirst(new CandidateAddress(null, senderAddress, senderAddress.host()));
       }
     }
     facts
@@ -173,7 +173,7 @@ public final class TopologyWalker {
     }
     if (name != null && before.facts().inRecovery() && before.facts().streamsAs() == null) {
       Known namedServer = new Known(name, before.address(), before.facts());
-      known.put(before.facts().startedAt(), namedServer);
+      serversByStartTime.put(before.facts().startedAt(), namedServer);
       orderedServers.replaceAll(server -> server.equals(before) ? namedServer : server);
       return;
     }
@@ -185,13 +185,13 @@ public final class TopologyWalker {
   }
 
   private void recordMissing(CandidateAddress candidateAddress, String reason) {
-    String name = candidateAddress.name();
-    String subject = name == null ? "The server" : "Standby " + name;
+    String candidateName = candidateAddress.name();
+    String subject = candidateName == null ? "The server" : "Standby " + candidateName;
     String note =
         "%s was not found at %s: %s.".formatted(subject, candidateAddress.address(), reason)
             + adviceFor(candidateAddress.key());
-    if (name != null) {
-      missing.add(new Missing(name, note));
+    if (candidateName != null) {
+      missing.add(new Missing(candidateName, note));
       return;
     }
     upstreamNotes.add(note);
@@ -222,20 +222,20 @@ public final class TopologyWalker {
       notes.add("No primary was found. Start discovery from the primary's address.");
       notes.addAll(upstreamNotes);
     }
-    Map<String, Integer> left = new HashMap<>();
+    Map<String, Integer> missingCountByName = new HashMap<>();
     for (Missing missingServer : missing) {
-      int remaining =
-          left.computeIfAbsent(
-              missingServer.name(), name -> countStreaming(name) - countFound(name));
-      if (remaining > 0) {
+      int remainingCount =
+          missingCountByName.computeIfAbsent(
+              missingServer.name(), name -> countStreamingStandbys(name) - countFound(name));
+      if (remainingCount > 0) {
         notes.add(missingServer.note());
-        left.put(missingServer.name(), remaining - 1);
+        missingCountByName.put(missingServer.name(), remainingCount - 1);
       }
     }
     return notes;
   }
 
-  private int countStreaming(String name) {
+  private int countStreamingStandbys(String name) {
     return Math.toIntExact(
         orderedServers.stream()
             .flatMap(server -> server.facts().standbys().stream())
@@ -265,13 +265,13 @@ public final class TopologyWalker {
       keys.add(from);
       address = address == null ? addresses.getOrDefault(from, new HostPort(from, port)) : address;
     }
-    boolean unambiguous =
+    boolean nameUnambiguous =
         standbys.stream()
             .allMatch(it ->
                 it.applicationName().equals(name) || !Objects.equals(it.clientAddress(), from));
-    String key = from == null || !unambiguous ? name : from;
+    String overrideKey = from == null || !nameUnambiguous ? name : from;
     if (Collections.frequency(standbys, standby) > 1) {
-      key = null;
+      overrideKey = null;
     }
     if (address == null) {
       missing.add(
@@ -280,10 +280,10 @@ public final class TopologyWalker {
               "Standby "
                   + name
                   + " streams over a Unix socket, so its address is unknown."
-                  + adviceFor(key)));
+                  + adviceFor(overrideKey)));
       return;
     }
-    pendingAddresses.addLast(new CandidateAddress(name, address, key));
+    pendingAddresses.addLast(new CandidateAddress(name, address, overrideKey));
   }
 
   private List<DiscoveredServer> servers() {
@@ -302,12 +302,12 @@ public final class TopologyWalker {
     if (server.facts().inRecovery()) {
       return null;
     }
-    List<String> standbys =
+    List<String> standbyNames =
         server.facts().standbys().stream().map(Standby::applicationName).toList();
     return orderedServers.stream()
-        .filter(other -> standbys.contains(other.name()))
+        .filter(other -> standbyNames.contains(other.name()))
         .map(other -> other.facts().sender())
-        .filter(sender -> sender != null && canBeDeclared(sender))
+        .filter(senderAddress -> senderAddress != null && canBeDeclared(senderAddress))
         .findFirst()
         .orElse(null);
   }

@@ -52,11 +52,11 @@ final class AesGcmCipher {
    */
   static AesGcmCipher fromBase64(String encodedKey, String setting, SecureRandom random) {
     try {
-      byte[] secret = Base64.getDecoder().decode(encodedKey.strip());
-      if (secret.length != KEY_BYTES) {
+      byte[] keyBytes = Base64.getDecoder().decode(encodedKey.strip());
+      if (keyBytes.length != KEY_BYTES) {
         throw invalidKey(setting);
       }
-      var parameters = HKDFParameterSpec.ofExtract().addIKM(secret).thenExpand(LABEL, KEY_BYTES);
+      var parameters = HKDFParameterSpec.ofExtract().addIKM(keyBytes).thenExpand(LABEL, KEY_BYTES);
       return new AesGcmCipher(KDF.getInstance("HKDF-SHA256").deriveKey("AES", parameters), random);
     } catch (IllegalArgumentException invalidBase64) {
       throw invalidKey(setting);

@@ -57,10 +57,10 @@ public final class NodePasswords {
    * @throws MissingSecretException if it cannot be decrypted
    */
   public PatroniApi of(ClusterId cluster, StoredPatroni patroni) {
-    byte[] secret = patroni.secret();
-    return secret == null
+    byte[] encryptedSecret = patroni.secret();
+    return encryptedSecret == null
         ? patroni.api()
-        : patroni.api().withSecret(secretCipher.decrypt(cluster.value(), secret));
+        : patroni.api().withSecret(secretCipher.decrypt(cluster.value(), encryptedSecret));
   }
 
   /**
@@ -70,8 +70,8 @@ public final class NodePasswords {
    */
   public String of(StoredRouting routing, String secretId) {
     PasswordSource source = routing.declared().secrets().get(secretId);
-    if (source instanceof PasswordSource.Reference(String text)) {
-      return resolve(text);
+    if (source instanceof PasswordSource.Reference(String reference)) {
+      return resolve(reference);
     }
     return source == null ? "" : routing.decrypt(secretId, secretCipher);
   }
@@ -98,7 +98,7 @@ public final class NodePasswords {
         PasswordReference.parse(reference)
             .orElseThrow(() -> new MissingSecretException("the password reference is invalid"));
     return switch (parsedReference) {
-      case PasswordReference.Variable(String name) -> readVariable(name);
+      case PasswordReference.Variable(String variableName) -> readVariable(variableName);
       case PasswordReference.InFile(String path) -> readFirstLine(path);
     };
   }
@@ -122,12 +122,12 @@ public final class NodePasswords {
   }
 
   private String readFirstLine(String path) {
-    try (var lines = Files.newBufferedReader(files.resolve(path))) {
-      String line = lines.readLine();
-      if (line == null || line.isEmpty()) {
+    try (var reader = Files.newBufferedReader(files.resolve(path))) {
+      String firstLine = reader.readLine();
+      if (firstLine == null || firstLine.isEmpty()) {
         throw new MissingSecretException("the file " + path + " is empty");
       }
-      return line;
+      return firstLine;
     } catch (IOException readFailure) {
       throw new MissingSecretException(
           "the file "

@@ -12,7 +12,7 @@ import org.failoverdashboard.common.secrets.SecretCipher;
  */
 public final class RotatingSecretCipher implements SecretCipher {
   private final Optional<AesGcmCipher> cipher;
-  private final Optional<AesGcmCipher> other;
+  private final Optional<AesGcmCipher> previousCipher;
 
   /**
    * @param key the configured secret key, if any
@@ -22,7 +22,7 @@ public final class RotatingSecretCipher implements SecretCipher {
   public RotatingSecretCipher(
       Optional<String> key, Optional<String> previous, SecureRandom random) {
     cipher = key.filter(text -> !text.isBlank()).map(text -> AesGcmCipher.fromBase64(text, random));
-    other =
+    previousCipher =
         previous
             .filter(text -> !text.isBlank())
             .map(text ->
@@ -39,10 +39,10 @@ public final class RotatingSecretCipher implements SecretCipher {
     try {
       return requireCipher().decrypt(context, encrypted);
     } catch (MissingSecretException currentKeyFailure) {
-      if (other.isEmpty()) {
+      if (previousCipher.isEmpty()) {
         throw currentKeyFailure;
       }
-      return other.get().decrypt(context, encrypted);
+      return previousCipher.get().decrypt(context, encrypted);
     }
   }
 

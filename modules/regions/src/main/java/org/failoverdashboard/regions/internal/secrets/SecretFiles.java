@@ -27,9 +27,9 @@ public final class SecretFiles {
           "must be env:NAME, because file references require FAILOVER_SECRETS_DIRECTORY"
               + " to be set");
     }
-    Path requested = Path.of(path);
+    Path requestedPath = Path.of(path);
     boolean insideDirectory =
-        requested.equals(requested.normalize()) && isBelow(requested, directory);
+        requestedPath.equals(requestedPath.normalize()) && isBelow(requestedPath, directory);
     return insideDirectory ? Optional.empty() : Optional.of(outsideDirectoryMessage(directory));
   }
 
@@ -41,18 +41,18 @@ public final class SecretFiles {
    * @throws MissingSecretException if the path is forbidden
    */
   Path resolve(String path) throws IOException {
-    Path root = directory;
+    Path rootDirectory = directory;
     Optional<String> rejection = rejectionReason(path);
-    if (root == null || rejection.isPresent()) {
+    if (rootDirectory == null || rejection.isPresent()) {
       throw new MissingSecretException("the reference file:" + path + " " + rejection.orElse(""));
     }
     Path realPath = Path.of(path).toRealPath();
-    if (!isBelow(realPath, root.toRealPath())) {
+    if (!isBelow(realPath, rootDirectory.toRealPath())) {
       throw new MissingSecretException(
           "the file "
               + path
               + " links to a file outside the secrets directory; it "
-              + outsideDirectoryMessage(root));
+              + outsideDirectoryMessage(rootDirectory));
     }
     return realPath;
   }

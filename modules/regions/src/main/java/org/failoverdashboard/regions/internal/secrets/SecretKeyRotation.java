@@ -81,13 +81,13 @@ public final class SecretKeyRotation {
               "lost rows", "lost_transaction_report", "incident_id", "sealed_rows", "node"));
 
   private final AesGcmCipher now;
-  private final AesGcmCipher before;
+  private final AesGcmCipher oldCipher;
   private final boolean skipUnreadable;
   private final Set<String> left = new LinkedHashSet<>();
 
-  private SecretKeyRotation(AesGcmCipher now, AesGcmCipher before, boolean skipUnreadable) {
+  private SecretKeyRotation(AesGcmCipher now, AesGcmCipher oldCipher, boolean skipUnreadable) {
     this.now = now;
-    this.before = before;
+    this.oldCipher = oldCipher;
     this.skipUnreadable = skipUnreadable;
   }
 
@@ -98,14 +98,14 @@ public final class SecretKeyRotation {
       DataSource controlDatabase, String key, String previous, boolean skipUnreadable)
       throws SQLException {
     SecureRandom random = new SecureRandom();
-    AesGcmCipher before = AesGcmCipher.fromBase64(previous, PREVIOUS_KEY_SETTING, random);
+    AesGcmCipher oldCipher = AesGcmCipher.fromBase64(previous, PREVIOUS_KEY_SETTING, random);
     SecretKeyRotation rotation =
-        new SecretKeyRotation(AesGcmCipher.fromBase64(key, random), before, skipUnreadable);
+        new SecretKeyRotation(AesGcmCipher.fromBase64(key, random), oldCipher, skipUnreadable);
     return Transactions.call(
         controlDatabase,
         connection -> {
-          Map<String, Integer> counts = rotation.reencryptAll(connection);
-          return new KeyRotationResult(counts, List.copyOf(rotation.left));
+          Map<String, Integer> reencryptedCounts = rotation.reencryptAll(connection);
+          return new KeyRotationResult(reencryptedCounts, List.copyOf(rotation.left));
         });
   }
 
@@ -117,14 +117,14 @@ public final class SecretKeyRotation {
       Sql.execute(
           connection, "lock table " + encryptedColumn.table() + " in share row exclusive mode");
     }
-    Map<String, Integer> counts = new LinkedHashMap<>();
+    Map<String, Integer> reencryptedCounts = new LinkedHashMap<>();
     for (EncryptedColumn encryptedColumn : ENCRYPTED_COLUMNS) {
-      counts.put(encryptedColumn.what(), reencryptColumn(connection, encryptedColumn));
+      reencryptedCounts.put(encryptedColumn.what(), reencryptColumn(connection, encryptedColumn));
     }
     if (!skipUnreadable && !left.isEmpty()) {
       throw undecryptableException();
     }
-    return counts;
+    return reencryptedCounts;
   }
 
   /** Identifies rows by ctid, which is stable while the table is locked. */
@@ -146,15 +146,15 @@ public final class SecretKeyRotation {
       int updatedCount = 0;
       while (row.next()) {
         UUID context = row.getObject(2, UUID.class);
-        byte[] encrypted = row.getBytes(3);
-        if (canDecrypt(now, context, encrypted)) {
+        byte[] ciphertext = row.getBytes(3);
+        if (canDecrypt(now, context, ciphertext)) {
           continue;
         }
-        if (!canDecrypt(before, context, encrypted)) {
+        if (!canDecrypt(oldCipher, context, ciphertext)) {
           left.add(row.getString(4) + " (" + encryptedColumn.what() + ")");
           continue;
         }
-        updateStatement.setBytes(1, now.encrypt(context, before.decrypt(context, encrypted)));
+        updateStatement.setBytes(1, now.encrypt(context, oldCipher.decrypt(context, ciphertext)));
         updateStatement.setString(2, row.getString(1));
         updateStatement.addBatch();
         updatedCount++;
@@ -164,11 +164,11 @@ public final class SecretKeyRotation {
     }
   }
 
-  private static boolean canDecrypt(AesGcmCipher cipher, UUID context, byte[] encrypted) {
+  private static boolean canDecrypt(AesGcmCipher cipher, UUID context, byte[] ciphertext) {
     try {
-      cipher.decrypt(context, encrypted);
+      cipher.decrypt(context, ciphertext);
       return true;
-    } catch (MissingSecretException other) {
+    } catch (MissingSecretException decryptFailure) {
       return false;
     }
   }

@@ -15,8 +15,8 @@ public record StoredPatroni(PatroniApi api, @Nullable ByteBuffer sealed) {
     if (sealed == null) {
       return null;
     }
-    byte[] secret = new byte[sealed.remaining()];
-    sealed.duplicate().get(secret);
-    return secret;
+    byte[] encryptedSecret = new byte[sealed.remaining()];
+    sealed.duplicate().get(encryptedSecret);
+    return encryptedSecret;
   }
 }

@@ -41,20 +41,20 @@ public record StoredRouting(
     values.keySet().removeIf(id -> !(next.secrets().get(id) instanceof PasswordSource.Stored));
     next.secrets()
         .forEach((id, secret) -> {
-          if (secret instanceof PasswordSource.Plain(String value)) {
-            values.put(id, value);
+          if (secret instanceof PasswordSource.Plain(String plaintext)) {
+            values.put(id, plaintext);
           }
         });
     return values.isEmpty() ? null : cipher.encrypt(cluster, JSON.valueToTree(values).toString());
   }
 
   String decrypt(String id, SecretCipher cipher) {
-    String value = decryptAll(cipher).get(id);
-    if (value == null) {
+    String plaintext = decryptAll(cipher).get(id);
+    if (plaintext == null) {
       throw new MissingSecretException(
           "the stored secret cannot be decrypted; check FAILOVER_SECRET_KEY, or enter the secret again");
     }
-    return value;
+    return plaintext;
   }
 
   /** Returns no secrets if the key has changed, so that users can enter them again. */

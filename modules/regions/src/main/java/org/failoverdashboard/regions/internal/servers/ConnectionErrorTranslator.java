@@ -82,8 +82,8 @@ final class ConnectionErrorTranslator {
   /** PostgreSQL manual, appendix A, "PostgreSQL Error Codes". */
   private static Violation fromSqlState(
       SQLException failure, HostPort address, Credentials credentials) {
-    String state = String.valueOf(failure.getSQLState());
-    return switch (state) {
+    String sqlState = String.valueOf(failure.getSQLState());
+    return switch (sqlState) {
       case "28P01" ->
           new Violation(
               "password",

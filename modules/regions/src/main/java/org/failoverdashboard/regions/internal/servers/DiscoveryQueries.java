@@ -67,7 +67,7 @@ final class DiscoveryQueries {
       return connectionString == null
           ? null
           : ConnectionString.parse(connectionString).value("application_name").orElse(null);
-    } catch (IllegalArgumentException malformed) {
+    } catch (IllegalArgumentException invalidAddress) {
       return null;
     }
   }

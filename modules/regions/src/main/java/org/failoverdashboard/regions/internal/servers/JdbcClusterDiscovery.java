@@ -65,11 +65,11 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
   @Override
   public DiscoveredCluster discover(DiscoveryForm form) {
     DeclaredNode seed = DiscoveryForms.seed(form);
-    Map<String, HostPort> addresses = DiscoveryForms.addresses(form);
+    Map<String, HostPort> addressOverrides = DiscoveryForms.addresses(form);
     Credentials credentials = new Credentials(seed.user(), resolvePassword(seed), seed.database());
     FirstAnswer first = querySeed(seed.address(), credentials);
     TopologyWalker topologyWalker =
-        new TopologyWalker(address -> queryServer(address, credentials), addresses);
+        new TopologyWalker(address -> queryServer(address, credentials), addressOverrides);
     DiscoveredCluster discovered =
         DiscoveryForms.proposal(
             form, topologyWalker.from(seed.address(), first.facts()), seesStandbys(first));
@@ -101,13 +101,13 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
   public NodeSetupScript setupScript(
       @Nullable String host, @Nullable Integer port, String user, String database) {
     String hostOrLocalhost = host == null ? "localhost" : host;
-    DeclaredNode server =
+    DeclaredNode serverNode =
         DiscoveryForms.seed(
             new DiscoveryForm(
                 null, hostOrLocalhost, port, database, user, null, null, null, null, null, null));
-    String localAddress = host == null ? localAddress() : localAddress(server.address());
+    String localAddress = host == null ? localAddress() : localAddress(serverNode.address());
     return NodeSetupScript.of(
-        server.user(), server.database(), localAddress, server.address().port());
+        serverNode.user(), serverNode.database(), localAddress, serverNode.address().port());
   }
 
   /** Without {@code pg_monitor}, every server appears to have no standbys. */
@@ -139,7 +139,7 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
     try {
       return switch (seed.secret()) {
         case PasswordSource.Plain(String password) -> password;
-        case PasswordSource.Reference(String text) -> passwords.resolve(text);
+        case PasswordSource.Reference(String reference) -> passwords.resolve(reference);
         case PasswordSource.Stored() ->
             throw new InvalidInputException(
                 "password", "is missing; specify password or password_reference");
@@ -190,9 +190,9 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
    * sends no packets (udp(7)).
    */
   private static String localAddress(HostPort server) {
-    InetSocketAddress target = new InetSocketAddress(server.host(), server.port());
+    InetSocketAddress targetAddress = new InetSocketAddress(server.host(), server.port());
     try (DatagramSocket socket = new DatagramSocket()) {
-      socket.connect(target);
+      socket.connect(targetAddress);
       return formatAddress(socket.getLocalAddress());
     } catch (IOException | RuntimeException noRoute) {
       return localAddress();

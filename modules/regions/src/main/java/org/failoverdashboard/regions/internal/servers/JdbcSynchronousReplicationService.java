@@ -89,42 +89,42 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
       throws InterruptedException {
     Cluster cluster = requireCluster(name);
     List<Server> servers = new ArrayList<>();
-    ReplacedSettings before = new ReplacedSettings(controlDatabase);
-    boolean enabledBefore = before.find(cluster.id()).isPresent();
+    ReplacedSettings settingsStore = new ReplacedSettings(controlDatabase);
+    boolean alreadyEnabled = settingsStore.find(cluster.id()).isPresent();
     Map<String, Map<String, @Nullable String>> replacedValues = new HashMap<>();
     for (Node node : cluster.nodes()) {
       servers.add(
-          runOn(
+          runOnNode(
               node,
               server -> {
-                replacedValues.put(node.name(), settingsToSave(server, enabledBefore));
-                return inspect(node, server);
+                replacedValues.put(node.name(), settingsToSave(server, alreadyEnabled));
+                return inspectServer(node, server);
               }));
     }
-    boolean managed = cluster.policy().managesSynchronousStandbys();
+    boolean managesStandbys = cluster.policy().managesSynchronousStandbys();
     SynchronousReplicationPlan plan =
-        SynchronousReplicationPlan.of(servers, managed || choice.onNoStandby() != null);
-    Cluster desired = choice.applyTo(cluster);
+        SynchronousReplicationPlan.of(servers, managesStandbys || choice.onNoStandby() != null);
+    Cluster desiredCluster = choice.applyTo(cluster);
     Node primary = cluster.node(plan.primary()).orElseThrow();
-    String names = ManagedStandbyNames.of(desired.eligibleStandbys(primary));
+    String standbyNames = ManagedStandbyNames.of(desiredCluster.eligibleStandbys(primary));
     if (servers.stream().allMatch(server -> server.names().isBlank())) {
-      before.delete(cluster.id());
+      settingsStore.delete(cluster.id());
     }
-    before.save(cluster.id(), new Before(cluster.policy().maxLossBytes(), replacedValues));
+    settingsStore.save(cluster.id(), new Before(cluster.policy().maxLossBytes(), replacedValues));
     recordEvent(
         cluster,
         "cluster.waits_for_standbys",
         actor,
         "requested synchronous replication on every server.",
-        Map.of(STANDBY_NAMES_SETTING, names, "renamed", plan.renamed()));
+        Map.of(STANDBY_NAMES_SETTING, standbyNames, "renamed", plan.renamed()));
     for (String standby : plan.renamed()) {
       Node node = cluster.node(standby).orElseThrow();
-      runOn(
+      runOnNode(
           node,
           server -> {
-            String upstream = SystemSettings.effectiveValue(server, CONNINFO_SETTING);
+            String primaryConninfo = SystemSettings.effectiveValue(server, CONNINFO_SETTING);
             AlterSystem.writeAndReload(
-                server, CONNINFO_SETTING, withApplicationName(upstream, standby));
+                server, CONNINFO_SETTING, withApplicationName(primaryConninfo, standby));
             return standby;
           });
     }
@@ -132,15 +132,15 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
         primary,
         cluster.promotableExcept(primary).stream().map(Node::name).toList(),
         plan.streaming());
-    awaitStandbys(primary, desired.eligibleStandbys(primary), 1);
+    awaitStandbys(primary, desiredCluster.eligibleStandbys(primary), 1);
     for (Node node : cluster.nodes()) {
       if (!node.equals(primary)) {
-        enableOn(node, plan, desired);
+        enableOnNode(node, plan, desiredCluster);
       }
     }
-    enableOn(primary, plan, desired);
+    enableOnNode(primary, plan, desiredCluster);
     changePolicy(name, now -> choice.applyTo(now).policy(), actor);
-    return names;
+    return standbyNames;
   }
 
   private Cluster requireCluster(String name) {
@@ -149,7 +149,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
         .orElseThrow(() -> new NotInInventoryException("There is no cluster " + name + "."));
   }
 
-  private static Server inspect(Node node, Connection server) throws SQLException {
+  private static Server inspectServer(Node node, Connection server) throws SQLException {
     if (SystemSettings.hasWeakCommitOnCommandLine(server)) {
       throw new InventoryConflictException(
           "",
@@ -222,10 +222,10 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   private void awaitStandbys(Node primary, List<String> standbys, int requiredCount)
       throws InterruptedException {
     String[] names = standbys.toArray(String[]::new);
-    long limit = time.nanoTime() + RECONNECT_TIMEOUT.toNanos();
-    int streamingCount = runOn(primary, server -> countStreaming(server, names));
+    long deadlineNanos = time.nanoTime() + RECONNECT_TIMEOUT.toNanos();
+    int streamingCount = runOnNode(primary, server -> countStreaming(server, names));
     while (streamingCount < requiredCount) {
-      if (time.nanoTime() > limit) {
+      if (time.nanoTime() > deadlineNanos) {
         throw new InventoryConflictException(
             "",
             "Synchronous replication needs %d of the standbys %s, but only %d stream from %s under their node names. It was not enabled. Check the logs of the other standbys and try again."
@@ -233,7 +233,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
                     requiredCount, String.join(", ", standbys), streamingCount, primary.name()));
       }
       time.sleep(POLL_INTERVAL);
-      streamingCount = runOn(primary, server -> countStreaming(server, names));
+      streamingCount = runOnNode(primary, server -> countStreaming(server, names));
     }
   }
 
@@ -243,8 +243,8 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   }
 
   /** Checks the setting again, because the node may have been fenced through it in the meantime. */
-  private void enableOn(Node node, SynchronousReplicationPlan plan, Cluster desired) {
-    runOn(
+  private void enableOnNode(Node node, SynchronousReplicationPlan plan, Cluster desiredCluster) {
+    runOnNode(
         node,
         server -> {
           String now = SystemSettings.effectiveValue(server, STANDBY_NAMES_SETTING);
@@ -255,7 +255,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
             AlterSystem.writeAndReload(
                 server,
                 STANDBY_NAMES_SETTING,
-                ManagedStandbyNames.of(desired.eligibleStandbys(node)));
+                ManagedStandbyNames.of(desiredCluster.eligibleStandbys(node)));
           }
           if (SystemSettings.hasWeakCommitInFiles(server)) {
             AlterSystem.writeAndReload(server, COMMIT_SETTING, COMMIT_ON);
@@ -268,28 +268,28 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   public List<String> revert(String name, Actor actor) {
     Cluster cluster = requireCluster(name);
     // The standbys must keep the setting for as long as the primary has it.
-    List<Node> primaryFirst =
+    List<Node> nodesPrimaryFirst =
         cluster.nodes().stream()
             .sorted(
                 Comparator.comparing((Node node) -> !node.id().equals(cluster.primary()))
                     .thenComparing(Node::name))
             .toList();
-    Map<String, String> standbyLists = new LinkedHashMap<>();
-    for (Node node : primaryFirst) {
-      String names = runOn(node, JdbcSynchronousReplicationService::readStandbyNames);
-      if (!names.isBlank()) {
-        standbyLists.put(node.name(), names);
+    Map<String, String> standbyNamesByNode = new LinkedHashMap<>();
+    for (Node node : nodesPrimaryFirst) {
+      String standbyNames = runOnNode(node, JdbcSynchronousReplicationService::readStandbyNames);
+      if (!standbyNames.isBlank()) {
+        standbyNamesByNode.put(node.name(), standbyNames);
       }
     }
-    standbyLists.forEach(JdbcSynchronousReplicationService::requireNoFence);
+    standbyNamesByNode.forEach(JdbcSynchronousReplicationService::requireNoFence);
     ReplacedSettings replaced = new ReplacedSettings(controlDatabase);
     Optional<Before> savedSettings = replaced.find(cluster.id());
     Before before = savedSettings.orElse(new Before(0, Map.of()));
-    boolean managed =
+    boolean managesStandbys =
         cluster.policy().managesSynchronousStandbys()
-            || standbyLists.values().stream().anyMatch(ManagedStandbyNames::isManaged);
-    if (savedSettings.isEmpty() && !managed) {
-      return standbyLists.entrySet().stream()
+            || standbyNamesByNode.values().stream().anyMatch(ManagedStandbyNames::isManaged);
+    if (savedSettings.isEmpty() && !managesStandbys) {
+      return standbyNamesByNode.entrySet().stream()
           .map(list -> keptSettingMessage(list.getKey(), STANDBY_NAMES_SETTING, list.getValue()))
           .toList();
     }
@@ -298,8 +298,8 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
         "cluster.waits_no_more",
         actor,
         "requested a return to the previous replication settings.",
-        Map.of("nodes", standbyLists.keySet().stream().sorted().toList()));
-    if (managed) {
+        Map.of("nodes", standbyNamesByNode.keySet().stream().sorted().toList()));
+    if (managesStandbys) {
       changePolicy(
           name,
           now ->
@@ -310,15 +310,15 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
       replaced.withdrawQuorum(cluster.id());
     }
     List<String> messages = new ArrayList<>();
-    for (Node node : primaryFirst) {
-      String list = standbyLists.getOrDefault(node.name(), "");
-      if (savedSettings.isEmpty() && !ManagedStandbyNames.isReplaceable(list)) {
-        messages.add(keptSettingMessage(node.name(), STANDBY_NAMES_SETTING, list));
+    for (Node node : nodesPrimaryFirst) {
+      String standbyList = standbyNamesByNode.getOrDefault(node.name(), "");
+      if (savedSettings.isEmpty() && !ManagedStandbyNames.isReplaceable(standbyList)) {
+        messages.add(keptSettingMessage(node.name(), STANDBY_NAMES_SETTING, standbyList));
         continue;
       }
       Map<String, @Nullable String> savedValues =
           before.servers().getOrDefault(node.name(), Map.of());
-      messages.addAll(runOn(node, server -> restore(node, server, savedValues)));
+      messages.addAll(runOnNode(node, server -> restore(node, server, savedValues)));
     }
     if (cluster.policy().maxLossBytes() == 0 && before.maxLossBytes() > 0) {
       changePolicy(
@@ -349,22 +349,22 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   private static List<String> restore(
       Node node, Connection server, Map<String, @Nullable String> savedValues) throws SQLException {
     Sql.one(server, ManagedStandbyNames.TERMINATE_WRITERS_SQL, row -> row.getInt(1));
-    String names = readStandbyNames(server);
-    if (!names.isBlank() && !isGeneratedList(names)) {
-      return List.of(keptSettingMessage(node.name(), STANDBY_NAMES_SETTING, names));
+    String standbyNames = readStandbyNames(server);
+    if (!standbyNames.isBlank() && !isGeneratedList(standbyNames)) {
+      return List.of(keptSettingMessage(node.name(), STANDBY_NAMES_SETTING, standbyNames));
     }
     List<String> messages = new ArrayList<>();
-    if (!names.isBlank()
+    if (!standbyNames.isBlank()
         || !requireNonNullElse(savedValues.get(STANDBY_NAMES_SETTING), "").isBlank()) {
       messages.add(
           restore(node, server, STANDBY_NAMES_SETTING, savedValues.get(STANDBY_NAMES_SETTING)));
     }
     if (savedValues.containsKey(COMMIT_SETTING)) {
-      String before = savedValues.get(COMMIT_SETTING);
+      String savedCommitLevel = savedValues.get(COMMIT_SETTING);
       String now = SystemSettings.alterSystemValue(server, COMMIT_SETTING);
       if (COMMIT_ON.equals(now)) {
-        messages.add(restore(node, server, COMMIT_SETTING, before));
-      } else if (now != null && !now.equals(before)) {
+        messages.add(restore(node, server, COMMIT_SETTING, savedCommitLevel));
+      } else if (now != null && !now.equals(savedCommitLevel)) {
         messages.add(keptSettingMessage(node.name(), COMMIT_SETTING, now));
       }
     }
@@ -394,7 +394,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
         actor);
   }
 
-  private <T> T runOn(Node node, ServerConnector.Work<T> work) {
+  private <T> T runOnNode(Node node, ServerConnector.Work<T> work) {
     return connector.runOn(node, inventory, work);
   }
 }

@@ -20,8 +20,8 @@ import org.failoverdashboard.common.settings.Setting;
  */
 @Dependent
 final class NodeAddressAllowlist {
-  private final List<String> names;
-  private final List<CidrRange> networks;
+  private final List<String> allowedNames;
+  private final List<CidrRange> allowedNetworks;
 
   /**
    * @param allowedHosts CIDR ranges, host names and wildcards such as {@code *.example.com}; empty
@@ -32,9 +32,9 @@ final class NodeAddressAllowlist {
   NodeAddressAllowlist(@Setting.Value(Setting.NODES_ALLOWED) List<String> allowedHosts) {
     List<String> entries =
         allowedHosts.stream().map(String::strip).filter(entry -> !entry.isEmpty()).toList();
-    this.networks =
+    this.allowedNetworks =
         entries.stream().filter(entry -> entry.contains("/")).map(CidrRange::parse).toList();
-    this.names =
+    this.allowedNames =
         entries.stream()
             .filter(entry -> !entry.contains("/"))
             .map(name -> name.toLowerCase(Locale.ROOT))
@@ -46,7 +46,7 @@ final class NodeAddressAllowlist {
     InetAddress[] addresses;
     try {
       addresses = InetAddress.getAllByName(host);
-    } catch (UnknownHostException unresolved) {
+    } catch (UnknownHostException lookupFailure) {
       return checkAllowlist(host, false);
     }
     return ForbiddenAddresses.refusal(host, addresses)
@@ -54,7 +54,7 @@ final class NodeAddressAllowlist {
   }
 
   private Optional<String> checkAllowlist(String host, boolean inNetworks) {
-    boolean allowAll = names.isEmpty() && networks.isEmpty();
+    boolean allowAll = allowedNames.isEmpty() && allowedNetworks.isEmpty();
     return allowAll || inNetworks || matchesName(host)
         ? Optional.empty()
         : Optional.of(
@@ -63,7 +63,7 @@ final class NodeAddressAllowlist {
 
   private boolean matchesName(String host) {
     String lowerCaseHost = host.toLowerCase(Locale.ROOT);
-    return names.stream()
+    return allowedNames.stream()
         .anyMatch(name ->
             name.startsWith("*.")
                 ? lowerCaseHost.endsWith(name.substring(1))
@@ -71,6 +71,6 @@ final class NodeAddressAllowlist {
   }
 
   private boolean inNetwork(InetAddress address) {
-    return networks.stream().anyMatch(cidrRange -> cidrRange.contains(address));
+    return allowedNetworks.stream().anyMatch(cidrRange -> cidrRange.contains(address));
   }
 }

@@ -32,11 +32,11 @@ public class NodeConnectionValidator {
   static final String EXECUTOR_NAME = "java:app/concurrent/server-check";
 
   @Resource(lookup = EXECUTOR_NAME)
-  private ManagedExecutorService threads;
+  private ManagedExecutorService executor;
 
   @Inject private NodePasswords passwords;
   @Inject private Inventory inventory;
-  @Inject private NodeAddressAllowlist addresses;
+  @Inject private NodeAddressAllowlist addressAllowlist;
   private final ServerConnector connector = new ServerConnector();
 
   /**
@@ -50,7 +50,7 @@ public class NodeConnectionValidator {
     draft
         .changedRouting()
         .forEach((path, routing) -> {
-          violations.addAll(checkFields(path, routing.hosts(), addresses::rejectionReason));
+          violations.addAll(checkFields(path, routing.hosts(), addressAllowlist::rejectionReason));
           violations.addAll(checkFields(path, routing.references(), passwords::refusal));
         });
     InvalidInputException.throwIfAny(violations);
@@ -70,24 +70,24 @@ public class NodeConnectionValidator {
    * @throws InvalidInputException listing each server that cannot be monitored, with the reason
    */
   public void check(InventoryDraft draft) {
-    checkEachNode(draft, this::check);
+    checkEachNode(draft, this::checkConnection);
   }
 
   /** Checks all nodes in parallel, because failing DNS lookups are slow. */
   private void checkEachNode(
       InventoryDraft draft, Function<SubmittedNode, Optional<Violation>> check) {
-    List<CompletableFuture<Optional<Violation>>> results =
+    List<CompletableFuture<Optional<Violation>>> pendingChecks =
         draft.changedConnections().stream()
             .map(submittedNode ->
-                CompletableFuture.supplyAsync(() -> check.apply(submittedNode), threads))
+                CompletableFuture.supplyAsync(() -> check.apply(submittedNode), executor))
             .toList();
     List<Violation> violations = new ArrayList<>();
-    results.forEach(result -> result.join().ifPresent(violations::add));
+    pendingChecks.forEach(result -> result.join().ifPresent(violations::add));
     InvalidInputException.throwIfAny(violations);
   }
 
   private Optional<Violation> checkAllowed(SubmittedNode submittedNode) {
-    return addresses
+    return addressAllowlist
         .rejectionReason(submittedNode.node().address().host())
         .map(reason -> new Violation(submittedNode.path() + "host", reason))
         .or(() -> checkAllowed(submittedNode.path(), submittedNode.node().secret()));
@@ -99,7 +99,7 @@ public class NodeConnectionValidator {
         : Optional.empty();
   }
 
-  private Optional<Violation> check(SubmittedNode submittedNode) {
+  private Optional<Violation> checkConnection(SubmittedNode submittedNode) {
     try {
       Credentials credentials = credentials(submittedNode);
       return tryLogin(submittedNode.node(), credentials)
@@ -128,7 +128,7 @@ public class NodeConnectionValidator {
     String password =
         switch (node.secret()) {
           case PasswordSource.Plain(String plaintext) -> plaintext;
-          case PasswordSource.Reference(String text) -> passwords.resolve(text);
+          case PasswordSource.Reference(String reference) -> passwords.resolve(reference);
           case PasswordSource.Stored() -> storedCredentials(submittedNode).password();
         };
     return new Credentials(node.user(), password, node.database());

@@ -35,8 +35,8 @@ record ReplacedSettings(DataSource control) {
   record Before(long maxLossBytes, Map<String, Map<String, @Nullable String>> servers) {}
 
   void save(ClusterId cluster, Before before) {
-    String servers = JSON.valueToTree(before.servers()).toString();
-    run(() -> Sql.update(control, SAVE_SQL, cluster.value(), before.maxLossBytes(), servers));
+    String serversJson = JSON.valueToTree(before.servers()).toString();
+    run(() -> Sql.update(control, SAVE_SQL, cluster.value(), before.maxLossBytes(), serversJson));
   }
 
   Optional<Before> find(ClusterId cluster) {
@@ -71,8 +71,8 @@ record ReplacedSettings(DataSource control) {
   private static Map<String, Map<String, @Nullable String>> fromJson(String column) {
     try {
       return JSON.readValue(column, SERVERS_TYPE);
-    } catch (JsonProcessingException malformed) {
-      throw new IllegalStateException("replaced_settings.servers cannot be read", malformed);
+    } catch (JsonProcessingException parseFailure) {
+      throw new IllegalStateException("replaced_settings.servers cannot be read", parseFailure);
     }
   }
 }

@@ -56,8 +56,8 @@ final class ServerConnector {
    */
   <T> T runOn(Node node, Inventory inventory, Work<T> work) {
     Credentials credentials = inventory.credentials(node.id());
-    try (Connection server = open(node.address(), credentials, inventory.tls())) {
-      return work.on(server);
+    try (Connection connection = open(node.address(), credentials, inventory.tls())) {
+      return work.on(connection);
     } catch (SQLException failure) {
       throw new InvalidInputException(
           List.of(ConnectionErrorTranslator.translate(failure, node.address(), credentials)));
@@ -65,6 +65,6 @@ final class ServerConnector {
   }
 
   interface Work<T> {
-    T on(Connection server) throws SQLException;
+    T on(Connection connection) throws SQLException;
   }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads server-level settings. */
 final class SystemSettings {
-  private static final String COMMIT_SETTING = "synchronous_commit";
+  private static final String SYNCHRONOUS_COMMIT_SETTING = "synchronous_commit";
 
   /** Levels that do not wait for a standby to flush a commit (PostgreSQL manual, 19.5.1). */
   private static final Set<String> WEAK_COMMIT_LEVELS =
@@ -62,14 +62,14 @@ final class SystemSettings {
    * setting instead (PostgreSQL manual, 20.1.3).
    */
   static boolean hasWeakCommitInFiles(Connection server) throws SQLException {
-    String level = queryFirst(server, FILE_SETTING_SQL, COMMIT_SETTING);
-    return level != null && WEAK_COMMIT_LEVELS.contains(level.toLowerCase(Locale.ROOT));
+    String commitLevel = queryFirst(server, FILE_SETTING_SQL, SYNCHRONOUS_COMMIT_SETTING);
+    return commitLevel != null && WEAK_COMMIT_LEVELS.contains(commitLevel.toLowerCase(Locale.ROOT));
   }
 
   /** Whether the command line sets a weak commit level, which overrides {@code ALTER SYSTEM}. */
   static boolean hasWeakCommitOnCommandLine(Connection server) throws SQLException {
-    String level = queryFirst(server, COMMAND_LINE_SETTING_SQL, COMMIT_SETTING);
-    return level != null && WEAK_COMMIT_LEVELS.contains(level);
+    String commitLevel = queryFirst(server, COMMAND_LINE_SETTING_SQL, SYNCHRONOUS_COMMIT_SETTING);
+    return commitLevel != null && WEAK_COMMIT_LEVELS.contains(commitLevel);
   }
 
   private static @Nullable String queryFirst(Connection server, String sql, String name)

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HookSettingsTest {
 
   @Test
-  void valuesStayWithinTheirArgument() {
+  void substitutedValuesAreNotSplitIntoSeveralArguments() {
     HookSettings settings =
         new HookSettings(
             Map.of("FAILOVER_FENCE_COMMAND", " /bin/off  --name='a {node}' \"\" $HOME; "));
@@ -22,7 +22,7 @@ class HookSettingsTest {
   }
 
   @Test
-  void clusterSettingsOverrideTheInstallation() {
+  void clusterSettingsOverrideInstallationWideSettings() {
     HookSettings settings =
         new HookSettings(
             Map.of(

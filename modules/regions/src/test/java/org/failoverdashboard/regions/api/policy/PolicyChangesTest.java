@@ -11,7 +11,7 @@ class PolicyChangesTest {
       PolicyForm.fastest(77L, 1_000L, 2_000L).over(Policy.DEFAULT);
 
   @Test
-  void keepsOmittedFields() {
+  void policyChangeKeepsOmittedFields() {
     Policy newPolicy = PolicyForm.fastest(0L, null, null).over(ORIGINAL);
 
     assertThat(newPolicy.maxLossBytes()).isZero();

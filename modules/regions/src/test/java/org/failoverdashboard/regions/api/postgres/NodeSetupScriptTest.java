@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class NodeSetupScriptTest {
   @Test
-  void grantsOnlyTheRolesInTheScript() {
+  void scriptGrantsRequiredRolesWithoutSuperuser() {
     NodeSetupScript nodeSetupScript = NodeSetupScript.of("failover", "postgres", "10.0.0.9", 5433);
 
     assertThat(nodeSetupScript.sql())

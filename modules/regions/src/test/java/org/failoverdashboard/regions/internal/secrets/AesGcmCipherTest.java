@@ -23,7 +23,7 @@ class AesGcmCipherTest {
   }
 
   @Test
-  void decryptsForSameNode() {
+  void decryptsPasswordEncryptedForSameNode() {
     assertThat(cipher.decrypt(NODE, cipher.encrypt(NODE, "pässword"))).isEqualTo("pässword");
   }
 

@@ -36,12 +36,12 @@ class NodePasswordsTest {
   }
 
   @Test
-  void readsEnvironmentVariable() {
+  void readsPasswordFromEnvironmentVariable() {
     assertThat(passwords.resolve("env:PW")).isEqualTo("from-env");
   }
 
   @Test
-  void readsFirstLineOfFile() throws IOException {
+  void readsPasswordFromFirstLineOfFile() throws IOException {
     Path file = Files.writeString(directory.resolve("pw"), "from-file\nrest\n");
 
     assertThat(passwords.resolve("file:" + file)).isEqualTo("from-file");
@@ -81,7 +81,7 @@ class NodePasswordsTest {
   }
 
   @Test
-  void rejectsFileReferenceWithoutDirectory() throws IOException {
+  void rejectsFileReferenceWhenNoDirectoryIsConfigured() throws IOException {
     Path file = Files.writeString(directory.resolve("pw"), "from-file\n");
     NodePasswords withoutDirectory = passwordsWithDirectory(Optional.empty());
 
@@ -93,7 +93,7 @@ class NodePasswordsTest {
   }
 
   @Test
-  void namesUnresolvableReference() {
+  void errorNamesUnresolvablePasswordReference() {
     assertThatThrownBy(() -> passwords.resolve("env:ABSENT"))
         .isInstanceOf(MissingSecretException.class)
         .hasMessageContaining("ABSENT is not set");
@@ -103,7 +103,7 @@ class NodePasswordsTest {
   }
 
   @Test
-  void rejectsReferenceToOwnSettings() {
+  void rejectsPasswordReferenceToDashboardSettings() {
     assertThatThrownBy(() -> passwords.resolve("env:FAILOVER_SECRET_KEY"))
         .isInstanceOf(MissingSecretException.class);
   }

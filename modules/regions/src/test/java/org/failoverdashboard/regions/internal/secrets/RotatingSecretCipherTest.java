@@ -30,7 +30,7 @@ class RotatingSecretCipherTest {
 
   /** An instance that has not been given the new one as its own yet reads what others write. */
   @Test
-  void decryptsWithNextKeyConfiguredAsPrevious() {
+  void decryptsSecretWhenNewKeyIsConfiguredAsPreviousKey() {
     byte[] after = cipher(NEW_KEY, OLD_KEY).encrypt(NODE, "secret");
 
     assertThat(cipher(OLD_KEY, NEW_KEY).decrypt(NODE, after)).isEqualTo("secret");

@@ -35,14 +35,14 @@ class ConnectionErrorTranslatorTest {
     "08P01, port, did not respond as a PostgreSQL server",
     "53300, host, no pg_hba.conf entry"
   })
-  void mapsSqlStateToField(String state, String field, String reason) {
+  void mapsSqlStateToInvalidInputField(String state, String field, String reason) {
     Violation violation = translate(new SQLException("no pg_hba.conf entry", state));
     assertThat(violation.field()).isEqualTo(field);
     assertThat(violation.reason()).startsWith("db1:5432").contains(reason);
   }
 
   @Test
-  void mapsSocketErrorToField() {
+  void mapsSocketErrorToInvalidInputField() {
     assertThat(translateCause(new UnknownHostException("db1")).reason())
         .isEqualTo("db1: the host name does not resolve; check it, and this machine's DNS");
     assertThat(translateCause(new SocketTimeoutException("x")).reason()).contains("timed out");

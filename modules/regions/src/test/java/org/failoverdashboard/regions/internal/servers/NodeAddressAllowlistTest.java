@@ -31,7 +31,7 @@ class NodeAddressAllowlistTest {
   }
 
   @Test
-  void allowsOtherAddressesWithoutAllowlist() {
+  void emptyAllowlistAllowsAllNonForbiddenAddresses() {
     NodeAddressAllowlist emptyAllowlist = new NodeAddressAllowlist(List.of());
 
     assertThat(emptyAllowlist.rejectionReason("10.1.2.3")).isEmpty();

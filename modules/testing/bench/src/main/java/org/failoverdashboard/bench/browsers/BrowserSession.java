@@ -27,12 +27,12 @@ public record BrowserSession(URI program, String cookie) {
       Pattern.compile("PrimeFaces.csp.init\\('([^']*)'\\)");
 
   public static BrowserSession signIn(URI baseUri, String password) {
-    URI page = baseUri.resolve("/login.xhtml");
+    URI loginUri = baseUri.resolve("/login.xhtml");
     try (BoundedHttpClient http = BoundedHttpClient.create()) {
       HttpResponse<String> loginPage =
-          http.send(HttpRequest.newBuilder(page).timeout(Duration.ofMinutes(1)).build());
+          http.send(HttpRequest.newBuilder(loginUri).timeout(Duration.ofMinutes(1)).build());
       HttpRequest request =
-          HttpRequest.newBuilder(page)
+          HttpRequest.newBuilder(loginUri)
               .timeout(Duration.ofMinutes(1))
               .header("Content-Type", "application/x-www-form-urlencoded")
               .POST(

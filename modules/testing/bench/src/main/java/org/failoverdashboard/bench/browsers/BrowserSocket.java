@@ -89,7 +89,7 @@ final class BrowserSocket implements FrameParser.Sink {
         if (push.isNumbered()) {
           onChange(push, counts);
         } else {
-          onUnnumbered(push, counts);
+          onUnnumberedPush(push, counts);
         }
       }
     }
@@ -102,7 +102,7 @@ final class BrowserSocket implements FrameParser.Sink {
     joined |= missingParts == 0;
   }
 
-  private void onUnnumbered(ReceivedPush push, FrameCounts counts) {
+  private void onUnnumberedPush(ReceivedPush push, FrameCounts counts) {
     counts.lost += Math.max(0, push.seq() - lastSequence);
     lastSequence = Math.max(lastSequence, push.seq());
   }

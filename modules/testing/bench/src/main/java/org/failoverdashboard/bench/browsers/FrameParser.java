@@ -34,7 +34,7 @@ final class FrameParser {
   private int opcode;
 
   /** Of the frame's payload; negative while its head is read. */
-  private long remaining = -1;
+  private long remainingBytes = -1;
 
   private byte[] partialPayload = {};
   private int partialLength;
@@ -46,12 +46,12 @@ final class FrameParser {
   /** Takes all that there is from a buffer that an array stands behind. */
   void feed(ByteBuffer in) {
     while (in.hasRemaining()) {
-      if (remaining < 0) {
+      if (remainingBytes < 0) {
         readHeaderByte(in.get());
       } else {
         readPayload(in);
       }
-      if (remaining == 0) {
+      if (remainingBytes == 0) {
         finishFrame(partialPayload, 0, partialLength);
       }
     }
@@ -62,51 +62,51 @@ final class FrameParser {
     if (headerLength < 2) {
       return;
     }
-    int length = header[1] & 0x7f;
-    int lengthBytes = length == 126 ? 2 : length == 127 ? 8 : 0;
+    int lengthField = header[1] & 0x7f;
+    int lengthBytes = lengthField == 126 ? 2 : lengthField == 127 ? 8 : 0;
     if (headerLength == 2 + lengthBytes) {
       opcode = header[0] & 0x0f;
-      remaining = lengthBytes == 0 ? length : extendedLength(lengthBytes);
+      remainingBytes = lengthBytes == 0 ? lengthField : extendedLength(lengthBytes);
       partialPayload = new byte[0];
       partialLength = 0;
     }
   }
 
   private long extendedLength(int bytes) {
-    long length = 0;
+    long payloadLength = 0;
     for (int i = 0; i < bytes; i++) {
-      length = (length << 8) | (header[2 + i] & 0xff);
+      payloadLength = (payloadLength << 8) | (header[2 + i] & 0xff);
     }
-    return length;
+    return payloadLength;
   }
 
   private void readPayload(ByteBuffer in) {
-    if (partialLength == 0 && in.remaining() >= remaining) {
-      int length = (int) remaining;
-      int from = in.arrayOffset() + in.position();
-      in.position(in.position() + length);
-      finishFrame(in.array(), from, length);
+    if (partialLength == 0 && in.remaining() >= remainingBytes) {
+      int payloadLength = (int) remainingBytes;
+      int payloadOffset = in.arrayOffset() + in.position();
+      in.position(in.position() + payloadLength);
+      finishFrame(in.array(), payloadOffset, payloadLength);
       return;
     }
     if (partialLength == 0) {
-      partialPayload = new byte[Math.toIntExact(remaining)];
+      partialPayload = new byte[Math.toIntExact(remainingBytes)];
     }
-    int chunkLength = (int) Math.min(remaining, in.remaining());
+    int chunkLength = (int) Math.min(remainingBytes, in.remaining());
     in.get(partialPayload, partialLength, chunkLength);
     partialLength += chunkLength;
-    remaining -= chunkLength;
+    remainingBytes -= chunkLength;
   }
 
   private static String parseCloseReason(byte[] bytes, int from, int length) {
     if (length < 2) {
       return "no reason";
     }
-    int code = ((bytes[from] & 0xff) << 8) | (bytes[from + 1] & 0xff);
-    return code + " " + new String(bytes, from + 2, length - 2, StandardCharsets.UTF_8);
+    int closeCode = ((bytes[from] & 0xff) << 8) | (bytes[from + 1] & 0xff);
+    return closeCode + " " + new String(bytes, from + 2, length - 2, StandardCharsets.UTF_8);
   }
 
   private void finishFrame(byte[] bytes, int from, int length) {
-    remaining = -1;
+    remainingBytes = -1;
     headerLength = 0;
     if (opcode == OPCODE_TEXT) {
       sink.text(bytes, from, length);

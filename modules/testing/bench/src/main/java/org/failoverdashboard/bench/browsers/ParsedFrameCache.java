@@ -24,33 +24,33 @@ final class ParsedFrameCache {
 
   /** A text frame. */
   List<ReceivedPush> parseText(byte[] bytes, int from, int length) {
-    Key key = key(bytes, from, length);
+    Key key = cacheKey(bytes, from, length);
     List<ReceivedPush> cached = cache.get(key);
-    return cached != null ? cached : store(key, ReceivedPush.parse(bytes, from, length));
+    return cached != null ? cached : cacheMessages(key, ReceivedPush.parse(bytes, from, length));
   }
 
   /** A binary frame: deflated text. */
   List<ReceivedPush> parseDeflated(byte[] bytes, int from, int length) {
-    Key key = key(bytes, from, length);
+    Key key = cacheKey(bytes, from, length);
     List<ReceivedPush> cached = cache.get(key);
     if (cached != null) {
       return cached;
     }
-    byte[] text = inflate(bytes, from, length);
-    return store(key, ReceivedPush.parse(text, 0, text.length));
+    byte[] inflatedBytes = inflate(bytes, from, length);
+    return cacheMessages(key, ReceivedPush.parse(inflatedBytes, 0, inflatedBytes.length));
   }
 
   private static byte[] inflate(byte[] bytes, int from, int length) {
     try (Inflater inflater = new Inflater(true);
-        InflaterInputStream text =
+        InflaterInputStream inflaterStream =
             new InflaterInputStream(new ByteArrayInputStream(bytes, from, length), inflater)) {
-      return text.readAllBytes();
+      return inflaterStream.readAllBytes();
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot decompress the pushed message", e);
     }
   }
 
-  private static Key key(byte[] bytes, int from, int length) {
+  private static Key cacheKey(byte[] bytes, int from, int length) {
     int prefixLength = Math.min(KEY_PREFIX_BYTES, length);
     return new Key(
         new String(bytes, from, prefixLength, StandardCharsets.ISO_8859_1),
@@ -58,7 +58,7 @@ final class ParsedFrameCache {
         length);
   }
 
-  private List<ReceivedPush> store(Key key, List<ReceivedPush> messages) {
+  private List<ReceivedPush> cacheMessages(Key key, List<ReceivedPush> messages) {
     cache.put(key, messages);
     if (cache.size() > MAX_ENTRIES) {
       cache.pollFirstEntry();

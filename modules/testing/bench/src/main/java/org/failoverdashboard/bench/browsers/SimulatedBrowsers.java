@@ -34,7 +34,7 @@ public final class SimulatedBrowsers implements AutoCloseable {
   private final SocketLoop readerLoop;
 
   private final List<BrowserSocket> sockets = new ArrayList<>();
-  private int next;
+  private int nextLoopIndex;
 
   public SimulatedBrowsers(BrowserSession session, CommandContext commandContext) {
     this.session = session;
@@ -48,11 +48,11 @@ public final class SimulatedBrowsers implements AutoCloseable {
   /** Opens that many and waits until each got its snapshot. */
   public void open(int count) {
     List<CompletableFuture<BrowserSocket>> pendingSockets = new ArrayList<>();
-    try (ExecutorService threads =
+    try (ExecutorService executor =
         Executors.newFixedThreadPool(OPEN_BATCH_SIZE, Thread.ofVirtual().factory())) {
       for (int i = 0; i < count; i++) {
-        SocketLoop loop = loops.get(next++ % LOOP_COUNT);
-        pendingSockets.add(CompletableFuture.supplyAsync(() -> open(loop, null, 0), threads));
+        SocketLoop loop = loops.get(nextLoopIndex++ % LOOP_COUNT);
+        pendingSockets.add(CompletableFuture.supplyAsync(() -> open(loop, null, 0), executor));
       }
     }
     pendingSockets.forEach(future -> sockets.add(future.join()));
@@ -66,10 +66,10 @@ public final class SimulatedBrowsers implements AutoCloseable {
    * @param receiveBuffer of its socket in bytes; 0 for what the system gives
    */
   public Member openOne(BiConsumer<ReceivedPush, Long> reader, int receiveBuffer) {
-    BrowserSocket listener = open(readerLoop, reader, receiveBuffer);
-    sockets.add(listener);
+    BrowserSocket socket = open(readerLoop, reader, receiveBuffer);
+    sockets.add(socket);
     awaitJoined();
-    return new Member(listener, readerLoop);
+    return new Member(socket, readerLoop);
   }
 
   /** One of them that can be told not to read. */
@@ -83,9 +83,9 @@ public final class SimulatedBrowsers implements AutoCloseable {
   public FrameCounts restart() {
     List<CompletableFuture<FrameCounts>> loopCounts =
         loops.stream().map(SocketLoop::takeCounts).toList();
-    FrameCounts total = new FrameCounts();
-    loopCounts.forEach(future -> total.add(future.join()));
-    return total;
+    FrameCounts totalCounts = new FrameCounts();
+    loopCounts.forEach(future -> totalCounts.add(future.join()));
+    return totalCounts;
   }
 
   /** How many the server has ended. */
@@ -122,10 +122,10 @@ public final class SimulatedBrowsers implements AutoCloseable {
           new InetSocketAddress(session.program().getHost(), session.program().getPort()));
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       channel.write(ByteBuffer.wrap(handshakeRequest().getBytes(StandardCharsets.US_ASCII)));
-      ByteBuffer leftover = readHandshakeResponse(channel);
-      BrowserSocket listener = new BrowserSocket(loop, channel, reader);
-      loop.add(listener, leftover);
-      return listener;
+      ByteBuffer leftoverBytes = readHandshakeResponse(channel);
+      BrowserSocket socket = new BrowserSocket(loop, channel, reader);
+      loop.add(socket, leftoverBytes);
+      return socket;
     } catch (IOException e) {
       throw new LauncherException("Cannot open a WebSocket: " + e.getMessage(), e);
     }
@@ -154,12 +154,12 @@ public final class SimulatedBrowsers implements AutoCloseable {
     while (buffer.hasRemaining() && channel.read(buffer) >= 0) {
       String received =
           new String(buffer.array(), 0, buffer.position(), StandardCharsets.ISO_8859_1);
-      int end = received.indexOf("\r\n\r\n");
-      if (end >= 0) {
+      int headerEndIndex = received.indexOf("\r\n\r\n");
+      if (headerEndIndex >= 0) {
         if (!received.startsWith("HTTP/1.1 101")) {
           throw new IOException("unexpected response: " + received.lines().findFirst().orElse(""));
         }
-        return buffer.flip().position(end + 4);
+        return buffer.flip().position(headerEndIndex + 4);
       }
     }
     throw new IOException("the response is not HTTP");

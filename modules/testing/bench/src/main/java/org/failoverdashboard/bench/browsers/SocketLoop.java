@@ -41,7 +41,7 @@ final class SocketLoop implements AutoCloseable {
   static SocketLoop start(String name, Time time) {
     try {
       SocketLoop loop = new SocketLoop(Selector.open(), time);
-      Thread.ofPlatform().daemon().name(name).start(loop::run);
+      Thread.ofPlatform().daemon().name(name).start(loop::runLoop);
       return loop;
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot listen", e);
@@ -67,32 +67,32 @@ final class SocketLoop implements AutoCloseable {
    * nothing is counted twice, and nothing falls between two tallies.
    */
   CompletableFuture<FrameCounts> takeCounts() {
-    CompletableFuture<FrameCounts> result = new CompletableFuture<>();
+    CompletableFuture<FrameCounts> countsFuture = new CompletableFuture<>();
     submit(() -> {
-      FrameCounts before = counts;
+      FrameCounts previousCounts = counts;
       counts = new FrameCounts();
-      result.complete(before);
+      countsFuture.complete(previousCounts);
     });
-    return result;
+    return countsFuture;
   }
 
-  void add(BrowserSocket listener, ByteBuffer leftover) {
+  void add(BrowserSocket socket, ByteBuffer leftover) {
     submit(() -> {
       try {
-        listener.channel().configureBlocking(false);
-        listener.channel().register(selector, SelectionKey.OP_READ, listener);
+        socket.channel().configureBlocking(false);
+        socket.channel().register(selector, SelectionKey.OP_READ, socket);
         nowMicros = currentMicros();
-        listener.feed(leftover);
+        socket.feed(leftover);
       } catch (IOException e) {
-        listener.closed("not reachable: " + e.getMessage());
+        socket.closed("not reachable: " + e.getMessage());
       }
     });
   }
 
   /** From now on it reads nothing, as a suspended browser; or it reads again. */
-  void setReading(BrowserSocket listener, boolean reading) {
+  void setReading(BrowserSocket socket, boolean reading) {
     submit(() -> {
-      SelectionKey key = listener.channel().keyFor(selector);
+      SelectionKey key = socket.channel().keyFor(selector);
       if (key != null && key.isValid()) {
         key.interestOps(reading ? SelectionKey.OP_READ : 0);
       }
@@ -104,11 +104,11 @@ final class SocketLoop implements AutoCloseable {
     selector.wakeup();
   }
 
-  private void run() {
+  private void runLoop() {
     try {
       while (selector.isOpen()) {
         time.sleep(POLL_INTERVAL);
-        selector.select(this::read);
+        selector.select(this::readSocket);
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
           task.run();
         }
@@ -120,20 +120,20 @@ final class SocketLoop implements AutoCloseable {
     }
   }
 
-  private void read(SelectionKey key) {
-    BrowserSocket listener = (BrowserSocket) key.attachment();
+  private void readSocket(SelectionKey key) {
+    BrowserSocket socket = (BrowserSocket) key.attachment();
     try {
       buffer.clear();
-      int count = listener.channel().read(buffer);
-      if (count < 0) {
-        listener.closed("the connection ended");
+      int bytesRead = socket.channel().read(buffer);
+      if (bytesRead < 0) {
+        socket.closed("the connection ended");
         key.cancel();
         return;
       }
       nowMicros = currentMicros();
-      listener.feed(buffer.flip());
+      socket.feed(buffer.flip());
     } catch (IOException readFailure) {
-      listener.closed("the connection broke: " + readFailure.getMessage());
+      socket.closed("the connection broke: " + readFailure.getMessage());
       key.cancel();
     }
   }

@@ -75,14 +75,14 @@ public final class InstanceCrashTrial {
 
   private CrashTrialResult runKills(DashboardServer dashboardServer, int kills)
       throws SQLException {
-    UUID incident = createIncident();
+    UUID incidentId = createIncident();
 
     try (NoteClients clients =
-        NoteClients.start(dashboardServer, incident, commandContext.time())) {
+        NoteClients.start(dashboardServer, incidentId, commandContext.time())) {
       for (int i = 0; i < kills; i++) {
         awaitAcknowledgment(clients);
         commandContext.pause(Duration.ofMillis(random.nextInt(MAX_UPTIME_MS)));
-        kill(dashboardServer, i);
+        killProcesses(dashboardServer, i);
       }
       awaitAcknowledgment(clients);
       clients.close();
@@ -90,7 +90,7 @@ public final class InstanceCrashTrial {
     }
   }
 
-  private void kill(DashboardServer dashboardServer, int round) {
+  private void killProcesses(DashboardServer dashboardServer, int round) {
     boolean killBoth = round % KILL_BOTH_PERIOD == KILL_BOTH_PERIOD - 1;
     boolean killInstance = killBoth || round % 2 == 0;
     boolean killDatabase = killBoth || round % 2 == 1;
@@ -124,8 +124,8 @@ public final class InstanceCrashTrial {
   }
 
   private void awaitAcknowledgment(NoteClients clients) {
-    int before = clients.acknowledgedCount();
-    await("A request succeeds", () -> clients.acknowledgedCount() > before);
+    int initialCount = clients.acknowledgedCount();
+    await("A request succeeds", () -> clients.acknowledgedCount() > initialCount);
   }
 
   private void await(String description, BooleanSupplier condition) {
@@ -138,26 +138,26 @@ public final class InstanceCrashTrial {
   /** Something that notes can be added to, from before Failover Dashboard looks. */
   private UUID createIncident() throws SQLException {
     IdGenerator idGenerator = new UuidV7(commandContext.time(), random.split());
-    UUID incident = idGenerator.next();
+    UUID incidentId = idGenerator.next();
     try (ControlDatabaseHandle control =
         ControlDatabaseHandle.open(settings, commandContext.time())) {
       new StandaloneHistory(control.dataSource(), "bench", commandContext.time())
           .append(
               List.of(
-                  phaseEvent(idGenerator, incident, "incident.suspected"),
-                  phaseEvent(idGenerator, incident, "incident.recovered")));
+                  phaseEvent(idGenerator, incidentId, "incident.suspected"),
+                  phaseEvent(idGenerator, incidentId, "incident.recovered")));
     }
-    return incident;
+    return incidentId;
   }
 
-  private DomainEvent phaseEvent(IdGenerator idGenerator, UUID incident, String type) {
+  private DomainEvent phaseEvent(IdGenerator idGenerator, UUID incidentId, String type) {
     return new DomainEvent(
         idGenerator.next(),
         DomainEvent.clusterStream("killed"),
         type,
         commandContext.time().now(),
         Actor.observer("bench"),
-        incident,
+        incidentId,
         "Durability benchmark",
         Map.of());
   }
@@ -167,9 +167,9 @@ public final class InstanceCrashTrial {
     try (ControlDatabaseHandle control =
         ControlDatabaseHandle.open(settings, commandContext.time())) {
       DataSource source = control.dataSource();
-      long limit = commandContext.time().nanoTime() + FLUSH_TIMEOUT.toNanos();
+      long deadlineNanos = commandContext.time().nanoTime() + FLUSH_TIMEOUT.toNanos();
       Counted counted = countEvents(source, acknowledged);
-      while (counted.missing() > 0 && commandContext.time().nanoTime() < limit) {
+      while (counted.missing() > 0 && commandContext.time().nanoTime() < deadlineNanos) {
         commandContext.pause(POLL_INTERVAL);
         counted = countEvents(source, acknowledged);
       }

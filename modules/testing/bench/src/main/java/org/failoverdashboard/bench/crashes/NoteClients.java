@@ -27,19 +27,19 @@ final class NoteClients implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
-  private final URI address;
-  private final String authorization;
+  private final URI notesUri;
+  private final String authorizationHeader;
   private final Time time;
   private final BoundedHttpClient http = BoundedHttpClient.create();
-  private final Set<UUID> acknowledged = ConcurrentHashMap.newKeySet();
-  private final AtomicLong unacknowledged = new AtomicLong();
+  private final Set<UUID> acknowledgedIds = ConcurrentHashMap.newKeySet();
+  private final AtomicLong unacknowledgedCount = new AtomicLong();
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean stopping;
 
   private NoteClients(DashboardServer dashboardServer, UUID incident, Time time) {
     String credentials = "admin:" + dashboardServer.adminPassword();
-    this.address = dashboardServer.uri().resolve("/api/v1/incidents/" + incident + "/notes");
-    this.authorization =
+    this.notesUri = dashboardServer.uri().resolve("/api/v1/incidents/" + incident + "/notes");
+    this.authorizationHeader =
         "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
     this.time = time;
   }
@@ -54,16 +54,16 @@ final class NoteClients implements AutoCloseable {
 
   /** The ids of the events whose calls were answered. */
   Set<UUID> acknowledgedIds() {
-    return Set.copyOf(acknowledged);
+    return Set.copyOf(acknowledgedIds);
   }
 
   int acknowledgedCount() {
-    return acknowledged.size();
+    return acknowledgedIds.size();
   }
 
   /** Calls that were cut off or refused: what became of them nobody promised. */
   long unacknowledgedCount() {
-    return unacknowledged.get();
+    return unacknowledgedCount.get();
   }
 
   @Override
@@ -83,7 +83,7 @@ final class NoteClients implements AutoCloseable {
     try {
       while (!stopping) {
         if (!tryPostNote()) {
-          unacknowledged.incrementAndGet();
+          unacknowledgedCount.incrementAndGet();
           time.sleep(RETRY_DELAY);
         }
       }
@@ -94,9 +94,9 @@ final class NoteClients implements AutoCloseable {
 
   private boolean tryPostNote() throws InterruptedException {
     HttpRequest request =
-        HttpRequest.newBuilder(address)
+        HttpRequest.newBuilder(notesUri)
             .timeout(TIMEOUT)
-            .header("Authorization", authorization)
+            .header("Authorization", authorizationHeader)
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString("{\"text\": \"Durability benchmark\"}"))
             .build();
@@ -106,7 +106,7 @@ final class NoteClients implements AutoCloseable {
         return false;
       }
       JsonNode note = JSON.readTree(response.body());
-      return acknowledged.add(UUID.fromString(note.path("id").asText()));
+      return acknowledgedIds.add(UUID.fromString(note.path("id").asText()));
     } catch (IOException requestFailure) {
       return false;
     }

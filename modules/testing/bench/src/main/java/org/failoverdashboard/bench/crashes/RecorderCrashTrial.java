@@ -34,18 +34,18 @@ public final class RecorderCrashTrial {
   private static final int MAX_DOWNTIME_MS = 600;
   private static final Duration FLUSH_TIMEOUT = Duration.ofMinutes(2);
 
-  private final Path journal;
+  private final Path journalPath;
   private final CommandContext commandContext;
   private final long seed;
   private final SplittableRandom random;
   private final PostgresServer server;
-  private final Set<UUID> acknowledged = ConcurrentHashMap.newKeySet();
+  private final Set<UUID> acknowledgedIds = ConcurrentHashMap.newKeySet();
   private final List<Thread> readerThreads = new ArrayList<>();
   private int recorderKills;
   private int databaseKills;
 
   public RecorderCrashTrial(Path directory, long seed, CommandContext commandContext) {
-    this.journal = directory.resolve("journal");
+    this.journalPath = directory.resolve("journal");
     this.commandContext = commandContext;
     this.seed = seed;
     this.random = new SplittableRandom(seed);
@@ -62,13 +62,13 @@ public final class RecorderCrashTrial {
     try {
       server.start();
       Flyway.configure().dataSource(server.dataSource()).load().migrate();
-      Process recorder = startRecorder();
+      Process recorderProcess = startRecorder();
       for (int i = 0; i < kills; i++) {
         commandContext.pause(Duration.ofMillis(200 + random.nextInt(MAX_UPTIME_MS)));
-        recorder = killRandomProcess(recorder);
+        recorderProcess = killRandomProcess(recorderProcess);
       }
       awaitAcknowledgment();
-      stopRecorder(recorder);
+      stopRecorder(recorderProcess);
       return buildResult();
     } catch (SQLException | IOException e) {
       throw new LauncherException("The benchmark failed: " + e.getMessage(), e);
@@ -79,43 +79,43 @@ public final class RecorderCrashTrial {
 
   /** On a busy machine all lives may have been too short for one. */
   private void awaitAcknowledgment() {
-    commandContext.await(FLUSH_TIMEOUT, Duration.ofMillis(50), () -> !acknowledged.isEmpty());
+    commandContext.await(FLUSH_TIMEOUT, Duration.ofMillis(50), () -> !acknowledgedIds.isEmpty());
   }
 
   /** Now and then both. */
-  private Process killRandomProcess(Process recorder) {
-    int choice = random.nextInt(5);
-    Process current = recorder;
-    if (choice < 3) {
-      current.destroyForcibly();
+  private Process killRandomProcess(Process recorderProcess) {
+    int killChoice = random.nextInt(5);
+    Process currentRecorder = recorderProcess;
+    if (killChoice < 3) {
+      currentRecorder.destroyForcibly();
       // Its journal is free only once it is gone.
-      current.onExit().join();
+      currentRecorder.onExit().join();
       recorderKills++;
     }
-    if (choice > 1) {
+    if (killChoice > 1) {
       server.killHost();
       databaseKills++;
     }
     commandContext.pause(Duration.ofMillis(random.nextInt(MAX_DOWNTIME_MS)));
-    if (choice < 3) {
-      current = startRecorder();
+    if (killChoice < 3) {
+      currentRecorder = startRecorder();
     }
-    if (choice > 1) {
+    if (killChoice > 1) {
       commandContext.pause(Duration.ofMillis(random.nextInt(MAX_DOWNTIME_MS)));
       restartDatabase();
     }
-    return current;
+    return currentRecorder;
   }
 
   /** Dying children may hold the shared memory a moment longer. */
   private void restartDatabase() {
-    long limit = commandContext.time().nanoTime() + Duration.ofSeconds(30).toNanos();
+    long deadlineNanos = commandContext.time().nanoTime() + Duration.ofSeconds(30).toNanos();
     while (true) {
       try {
         server.start();
         return;
       } catch (EmbeddedServerException e) {
-        if (commandContext.time().nanoTime() > limit) {
+        if (commandContext.time().nanoTime() > deadlineNanos) {
           throw e;
         }
         commandContext.pause(Duration.ofMillis(100));
@@ -134,7 +134,7 @@ public final class RecorderCrashTrial {
             RecorderProcess.class.getName(),
             server.jdbcUrl("postgres"),
             PASSWORD,
-            journal.toString());
+            journalPath.toString());
     builder.redirectError(ProcessBuilder.Redirect.DISCARD);
     try {
       Process process = builder.start();
@@ -150,7 +150,7 @@ public final class RecorderCrashTrial {
     try (BufferedReader reader = process.inputReader(StandardCharsets.US_ASCII)) {
       for (String line = reader.readLine(); line != null; line = reader.readLine()) {
         if (line.length() == 36) {
-          acknowledged.add(UUID.fromString(line));
+          acknowledgedIds.add(UUID.fromString(line));
         }
       }
     } catch (IOException streamClosed) {
@@ -158,11 +158,11 @@ public final class RecorderCrashTrial {
     }
   }
 
-  private void stopRecorder(Process recorder) throws IOException {
-    recorder.getOutputStream().close();
+  private void stopRecorder(Process recorderProcess) throws IOException {
+    recorderProcess.getOutputStream().close();
     try {
-      if (!recorder.waitFor(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        recorder.destroyForcibly();
+      if (!recorderProcess.waitFor(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        recorderProcess.destroyForcibly();
         throw new LauncherException("Pending events were not written within " + FLUSH_TIMEOUT);
       }
       for (Thread thread : readerThreads) {
@@ -170,7 +170,7 @@ public final class RecorderCrashTrial {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      recorder.destroyForcibly();
+      recorderProcess.destroyForcibly();
       throw new LauncherException("Interrupted", e);
     }
   }
@@ -179,19 +179,19 @@ public final class RecorderCrashTrial {
     List<UUID> storedIds =
         Sql.list(server.dataSource(), "select id from event", row -> row.getObject(1, UUID.class));
     Set<UUID> distinctIds = new HashSet<>(storedIds);
-    Set<UUID> left = new HashSet<>(acknowledged);
-    left.removeAll(distinctIds);
-    int duplicates = storedIds.size() - distinctIds.size();
-    boolean intact = StandaloneHistory.verify(server.dataSource(), null).intact();
+    Set<UUID> missingIds = new HashSet<>(acknowledgedIds);
+    missingIds.removeAll(distinctIds);
+    int duplicateCount = storedIds.size() - distinctIds.size();
+    boolean historyIntact = StandaloneHistory.verify(server.dataSource(), null).intact();
     return new CrashTrialResult(
         seed,
         recorderKills,
         databaseKills,
-        acknowledged.size(),
+        acknowledgedIds.size(),
         0,
         storedIds.size(),
-        left.size(),
-        duplicates,
-        intact);
+        missingIds.size(),
+        duplicateCount,
+        historyIntact);
   }
 }

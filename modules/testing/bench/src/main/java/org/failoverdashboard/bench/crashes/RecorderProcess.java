@@ -26,9 +26,9 @@ import org.postgresql.ds.PGSimpleDataSource;
  */
 public final class RecorderProcess {
   private static final int THREAD_COUNT = 8;
-  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration DURABILITY_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-  private static final int TIMEOUT_SECONDS = 5;
+  private static final int DATABASE_TIMEOUT_SECONDS = 5;
 
   private final StandaloneRecorder recorder;
   private final Time time;
@@ -47,8 +47,8 @@ public final class RecorderProcess {
     dataSource.setUrl(arguments[0]);
     dataSource.setUser("postgres");
     dataSource.setPassword(arguments[1]);
-    dataSource.setConnectTimeout(TIMEOUT_SECONDS);
-    dataSource.setSocketTimeout(TIMEOUT_SECONDS);
+    dataSource.setConnectTimeout(DATABASE_TIMEOUT_SECONDS);
+    dataSource.setSocketTimeout(DATABASE_TIMEOUT_SECONDS);
     try (StandaloneRecorder recorder =
         StandaloneRecorder.start(dataSource, Path.of(arguments[2]), time)) {
       new RecorderProcess(recorder, time).recordUntilInputCloses();
@@ -58,8 +58,8 @@ public final class RecorderProcess {
   private void recordUntilInputCloses() throws IOException, InterruptedException {
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < THREAD_COUNT; i++) {
-      String stream = "cluster:killed-" + i % 3;
-      threads.add(Thread.ofPlatform().start(() -> recordEvents(stream)));
+      String streamName = "cluster:killed-" + i % 3;
+      threads.add(Thread.ofPlatform().start(() -> recordEvents(streamName)));
     }
     while (System.in.read() >= 0) {
       // Nothing is said to it: only the end counts.
@@ -79,10 +79,10 @@ public final class RecorderProcess {
     IdGenerator idGenerator = new UuidV7(time, new SecureRandom());
     try {
       while (!stopping.get()) {
-        long before = durability.lost();
-        DomainEvent event = event(stream, idGenerator);
+        long lostCountBefore = durability.lost();
+        DomainEvent event = createEvent(stream, idGenerator);
         recorder.record(event);
-        if (durability.awaitDurable(before, TIMEOUT)) {
+        if (durability.awaitDurable(lostCountBefore, DURABILITY_TIMEOUT)) {
           output.println(event.id());
         }
       }
@@ -91,7 +91,7 @@ public final class RecorderProcess {
     }
   }
 
-  private DomainEvent event(String stream, IdGenerator idGenerator) {
+  private DomainEvent createEvent(String stream, IdGenerator idGenerator) {
     return new DomainEvent(
         idGenerator.next(),
         stream,

@@ -45,17 +45,17 @@ public final class BaselineFailoverBench {
   public static void run(List<String> arguments, CommandContext commandContext) {
     CliArguments options =
         CliArguments.parse(arguments, Set.of("runs", "proxies", "set", "wal-segment-mb"));
-    int runs = options.count("runs", 20);
-    Path directory = BenchSetup.directory(commandContext, "bench", "A benchmark");
+    int runCount = options.count("runs", 20);
+    Path benchDirectory = BenchSetup.directory(commandContext, "bench", "A benchmark");
     LabSpec spec =
-        LabSpec.synchronous("bare", directory.resolve("bare"), FailoverBench.REGIONS)
+        LabSpec.synchronous("bare", benchDirectory.resolve("bare"), FailoverBench.REGIONS)
             .walSegmentsOf(options.walSegment(LabSpec.WAL_SEGMENT_MEGABYTES))
             .with(options.settings("set"));
     LabSpec effectiveSpec = options.isOn("proxies", false) ? spec : spec.withoutProxies();
     LabCluster cluster = LabCluster.start(effectiveSpec, commandContext.time());
     ShutdownHook.register("end-bench", cluster::close);
     List<Moments> results = new ArrayList<>();
-    for (int number = 1; number <= runs; number++) {
+    for (int runNumber = 1; runNumber <= runCount; runNumber++) {
       commandContext.pause(SETTLE_TIME);
       results.add(runOnce(FailoverScenario.KILL, cluster, commandContext));
     }

@@ -17,13 +17,13 @@ record BenchClients(LabWriter writer, LocalWriters local) implements AutoCloseab
   static final Duration COMMIT_TIMEOUT = Duration.ofMillis(250);
 
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(10);
-  private static final Duration LOCAL_INTERVAL = Duration.ofMillis(20);
-  private static final Duration LOCAL_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration LOCAL_WRITE_INTERVAL = Duration.ofMillis(20);
+  private static final Duration LOCAL_WRITE_TIMEOUT = Duration.ofSeconds(2);
 
   static BenchClients start(LabCluster cluster, Duration commitTimeout, Time time) {
     return new BenchClients(
         LabWriter.start(cluster, WRITE_INTERVAL, commitTimeout, time),
-        LocalWriters.start(cluster, LOCAL_INTERVAL, LOCAL_TIMEOUT, time));
+        LocalWriters.start(cluster, LOCAL_WRITE_INTERVAL, LOCAL_WRITE_TIMEOUT, time));
   }
 
   @Override

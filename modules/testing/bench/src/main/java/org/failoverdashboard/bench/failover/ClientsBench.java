@@ -39,7 +39,7 @@ import org.failoverdashboard.regions.api.edits.PoolerForm;
  * bench clients}.
  */
 public final class ClientsBench {
-  private static final String CLUSTER = "/api/v1/clusters/bench";
+  private static final String CLUSTER_API_PATH = "/api/v1/clusters/bench";
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /**
@@ -76,7 +76,7 @@ public final class ClientsBench {
 
   public static void run(List<String> arguments, CommandContext context) {
     CliArguments options = CliArguments.parse(arguments, Set.of("runs", "settle"));
-    int runs = options.count("runs", 20);
+    int runCount = options.count("runs", 20);
     Duration settleTime = options.seconds("settle", 30);
     if (!Files.exists(Path.of("/usr/sbin/pgbouncer"))
         || !Files.exists(Path.of("/usr/sbin/haproxy"))
@@ -88,7 +88,7 @@ public final class ClientsBench {
     ClientsBench bench = new ClientsBench(context);
     context.pause(settleTime);
     try {
-      bench.measure(runs);
+      bench.measure(runCount);
     } catch (IOException e) {
       throw new LauncherException("The benchmark failed: " + e.getMessage(), e);
     }
@@ -118,44 +118,45 @@ public final class ClientsBench {
           List.of(
               firstPooler.form(route.equals("direct")), secondPooler.form(route.equals("direct"))));
       transactionCount = 0;
-      List<Long> stalls = new ArrayList<>();
+      List<Long> stallsMs = new ArrayList<>();
       for (int run = 1; run <= runs; run++) {
         dashboard.awaitHealthy();
-        stalls.add(
+        stallsMs.add(
             switchOver(
                 Files.createDirectory(directory.resolve(route + run)),
                 List.of(firstPooler, secondPooler)));
-        context.console().print("%s %d: stall %d ms".formatted(route, run, stalls.getLast()));
+        context.console().print("%s %d: stall %d ms".formatted(route, run, stallsMs.getLast()));
       }
-      Collections.sort(stalls);
+      Collections.sort(stallsMs);
       context
           .console()
           .print(
               "%s: %d switchovers, %d transactions, none failed; median stall %d ms, worst %d ms"
                   .formatted(
-                      route, runs, transactionCount, stalls.get(runs / 2), stalls.getLast()));
+                      route, runs, transactionCount, stallsMs.get(runs / 2), stallsMs.getLast()));
       importPoolers(List.of());
-      return new Result(route, transactionCount, stalls);
+      return new Result(route, transactionCount, stallsMs);
     }
   }
 
   /** Uses the configuration from the Connect panel. */
   private ChildProcess startHaproxy(HostPort address) throws IOException {
-    String text =
-        dashboard.client().get(CLUSTER + "/clients").findValuesAsText("text").stream()
+    String configText =
+        dashboard.client().get(CLUSTER_API_PATH + "/clients").findValuesAsText("text").stream()
             .filter(it -> it.startsWith("listen "))
             .findFirst()
             .orElseThrow();
-    Path file =
+    Path configFile =
         Files.writeString(
             directory.resolve("haproxy.cfg"),
             "global\n  maxconn 200\n"
-                + text.replace("bind :5432", "bind " + address)
+                + configText
+                    .replace("bind :5432", "bind " + address)
                     .replace("DASHBOARD_HOST", "127.0.0.1"));
-    ProcessUser.detect().chown(file);
+    ProcessUser.detect().chown(configFile);
     return ChildProcess.start(
         ProcessUser.detect(),
-        List.of("/usr/sbin/haproxy", "-db", "-f", file.toString()),
+        List.of("/usr/sbin/haproxy", "-db", "-f", configFile.toString()),
         Map.of(),
         directory,
         directory.resolve("haproxy.log"));
@@ -169,7 +170,7 @@ public final class ClientsBench {
     await(
         "the poolers lead to the primary",
         () ->
-            poll(CLUSTER + "/clients").findValues("routed_to").stream()
+            fetchJson(CLUSTER_API_PATH + "/clients").findValues("routed_to").stream()
                     .filter(JsonNode::isTextual)
                     .count()
                 == poolers.size());
@@ -195,22 +196,22 @@ public final class ClientsBench {
     JsonNode response =
         dashboard
             .client()
-            .send("POST", CLUSTER + "/switchover", "{\"reason\":\"benchmark\"}")
+            .send("POST", CLUSTER_API_PATH + "/switchover", "{\"reason\":\"benchmark\"}")
             .body();
     if (!response.path("operation").has("id")) {
       throw new IOException("the switchover was not accepted: " + response);
     }
-    String operation = "/api/v1/operations/" + response.path("operation").path("id").asText();
-    await("the switchover ends", () -> poll(operation).hasNonNull("ended_at"));
-    if (!poll(operation).path("state").asText().equals("COMPLETED")) {
-      throw new IOException("the switchover failed: " + poll(operation));
+    String operationPath = "/api/v1/operations/" + response.path("operation").path("id").asText();
+    await("the switchover ends", () -> fetchJson(operationPath).hasNonNull("ended_at"));
+    if (!fetchJson(operationPath).path("state").asText().equals("COMPLETED")) {
+      throw new IOException("the switchover failed: " + fetchJson(operationPath));
     }
     context.pause(Duration.ofSeconds(1));
-    for (ChildProcess load : loadProcesses) {
+    for (ChildProcess loadProcess : loadProcesses) {
       // The alarm ends the run as its time limit would, after the open transactions.
-      new ProcessBuilder("sh", "-c", "kill -ALRM " + load.pid()).start();
-      if (!load.awaitExit(TIMEOUT) || load.exitCode() != 0) {
-        throw new IOException("a transaction failed: " + load.logTail());
+      new ProcessBuilder("sh", "-c", "kill -ALRM " + loadProcess.pid()).start();
+      if (!loadProcess.awaitExit(TIMEOUT) || loadProcess.exitCode() != 0) {
+        throw new IOException("a transaction failed: " + loadProcess.logTail());
       }
     }
     return longestTransaction(workDirectory);
@@ -239,8 +240,8 @@ public final class ClientsBench {
   private long longestTransaction(Path workDirectory) throws IOException {
     long longestDuration = 0;
     try (DirectoryStream<Path> logs = Files.newDirectoryStream(workDirectory, "pgbench_log.*")) {
-      for (Path log : logs) {
-        for (String line : Files.readAllLines(log)) {
+      for (Path logFile : logs) {
+        for (String line : Files.readAllLines(logFile)) {
           // The latency minus the schedule lag, in microseconds.
           String[] columns = line.split(" ", -1);
           longestDuration =
@@ -258,7 +259,7 @@ public final class ClientsBench {
     }
   }
 
-  private JsonNode poll(String path) {
+  private JsonNode fetchJson(String path) {
     return dashboard.client().get(path);
   }
 }

@@ -37,21 +37,21 @@ public final class FailoverBench {
   }
 
   public static void run(List<String> arguments, CommandContext commandContext) {
-    new FailoverBench(FailoverSettings.parse(arguments), commandContext).measure();
+    new FailoverBench(FailoverSettings.parse(arguments), commandContext).runBenchmark();
   }
 
-  private void measure() {
-    Path directory = BenchSetup.directory(commandContext, "bench", "A benchmark");
+  private void runBenchmark() {
+    Path benchDirectory = BenchSetup.directory(commandContext, "bench", "A benchmark");
     LabDashboard dashboard =
-        BenchSetup.dashboard(commandContext, commandContext.repository(), directory);
+        BenchSetup.dashboard(commandContext, commandContext.repository(), benchDirectory);
     CliConsole console = commandContext.console();
     console.step(
-        "Starting Failover Dashboard and three servers", () -> startLab(dashboard, directory));
-    measure(dashboard);
+        "Starting Failover Dashboard and three servers", () -> startLab(dashboard, benchDirectory));
+    runBenchmark(dashboard);
   }
 
-  private void startLab(LabDashboard dashboard, Path directory) {
-    Path clusterDirectory = directory.resolve("bench");
+  private void startLab(LabDashboard dashboard, Path benchDirectory) {
+    Path clusterDirectory = benchDirectory.resolve("bench");
     LabSpec spec =
         settings.sync()
             ? LabSpec.synchronous("bench", clusterDirectory, REGIONS)
@@ -61,22 +61,22 @@ public final class FailoverBench {
         List.of(
             effectiveSpec.with(settings.server()).walSegmentsOf(settings.walSegmentMegabytes())));
     if (settings.latency()) {
-      RegionLatency.apply(cluster(dashboard), DemoTopology.INSTANCE_REGION);
+      RegionLatency.apply(firstCluster(dashboard), DemoTopology.INSTANCE_REGION);
     }
     dashboard.startMonitoring(this::withoutCoolDown);
   }
 
-  private void measure(LabDashboard dashboard) {
-    LabCluster cluster = cluster(dashboard);
+  private void runBenchmark(LabDashboard dashboard) {
+    LabCluster cluster = firstCluster(dashboard);
     try (BenchClients clients =
         BenchClients.start(cluster, settings.commitTimeout(), commandContext.time())) {
       // The JIT compiler uses both cores for a while after startup.
-      String description = "Warming up for " + settings.settle().toSeconds() + " s";
-      commandContext.console().step(description, () -> commandContext.pause(settings.settle()));
+      String stepDescription = "Warming up for " + settings.settle().toSeconds() + " s";
+      commandContext.console().step(stepDescription, () -> commandContext.pause(settings.settle()));
       for (FailoverScenario scenario : settings.scenarios()) {
         FailoverTrial trial =
             new FailoverTrial(scenario, dashboard, cluster, clients, commandContext);
-        report(scenario, runTrials(trial, cluster, scenario));
+        reportResult(scenario, runTrials(trial, cluster, scenario));
       }
     }
   }
@@ -84,10 +84,10 @@ public final class FailoverBench {
   private FailoverBenchResult runTrials(
       FailoverTrial trial, LabCluster cluster, FailoverScenario scenario) {
     List<Run> runs = new ArrayList<>();
-    for (int number = 1; number <= settings.runs(); number++) {
+    for (int runNumber = 1; runNumber <= settings.runs(); runNumber++) {
       Run run = trial.run();
       runs.add(run);
-      commandContext.console().print(scenario.label() + " " + run.formatLine(number));
+      commandContext.console().print(scenario.label() + " " + run.formatLine(runNumber));
     }
     return new FailoverBenchResult(
         scenario.label(),
@@ -99,13 +99,13 @@ public final class FailoverBench {
         runs);
   }
 
-  private void report(FailoverScenario scenario, FailoverBenchResult result) {
+  private void reportResult(FailoverScenario scenario, FailoverBenchResult result) {
     if (scenario == FailoverScenario.KILL) {
       ResultFile.write(commandContext, "failover", result);
     }
-    Path file =
+    Path resultFile =
         commandContext.repository().resolve("target/bench/" + settings.resultFileName(scenario));
-    ResultFile.write(file, result);
+    ResultFile.write(resultFile, result);
     CliConsole console = commandContext.console();
     console.print("");
     console.print(
@@ -119,7 +119,7 @@ public final class FailoverBench {
                 result.proxies(),
                 result.walSegmentMb()));
     console.print(result.formatTable());
-    console.print("Written to " + file);
+    console.print("Written to " + resultFile);
   }
 
   /** The runs are only seconds apart. */
@@ -134,7 +134,7 @@ public final class FailoverBench {
     return DemoTopology.withPolicies(inventory, _ -> policy);
   }
 
-  private static LabCluster cluster(LabDashboard dashboard) {
+  private static LabCluster firstCluster(LabDashboard dashboard) {
     return dashboard.lab().clusters().getFirst();
   }
 

@@ -54,8 +54,8 @@ enum FailoverScenario {
   SWITCHOVER {
     @Override
     void strike(Target target) {
-      String path = "/api/v1/clusters/" + target.cluster() + "/switchover";
-      Answer answer = target.client().send("POST", path, "{\"reason\": \"a benchmark\"}");
+      String switchoverPath = "/api/v1/clusters/" + target.cluster() + "/switchover";
+      Answer answer = target.client().send("POST", switchoverPath, "{\"reason\": \"a benchmark\"}");
       if (answer.status() >= 300) {
         throw new LauncherException(
             "The switchover request returned " + answer.status() + ": " + answer.body());

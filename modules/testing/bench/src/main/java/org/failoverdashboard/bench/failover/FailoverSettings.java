@@ -47,8 +47,8 @@ record FailoverSettings(
             .toList();
     boolean latency = options.isOn("latency", false);
     boolean needsProxies = latency || scenarios.stream().anyMatch(FailoverScenario::needsProxies);
-    boolean proxies = options.isOn("proxies", needsProxies);
-    if (needsProxies && !proxies) {
+    boolean usesProxies = options.isOn("proxies", needsProxies);
+    if (needsProxies && !usesProxies) {
       throw new LauncherException(
           "Latency and partitions are made by proxies: remove --proxies off.");
     }
@@ -60,7 +60,7 @@ record FailoverSettings(
         options.count("runs", 20),
         options.isOn("sync", true),
         latency,
-        proxies,
+        usesProxies,
         options.seconds("settle", 30),
         scenarios,
         options.walSegment(LabSpec.WAL_SEGMENT_MEGABYTES),

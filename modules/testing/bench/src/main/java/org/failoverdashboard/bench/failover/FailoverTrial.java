@@ -28,14 +28,14 @@ import org.failoverdashboard.launcher.LauncherException;
 
 /** One benchmark run, from the injected primary failure until the cluster is healthy again. */
 final class FailoverTrial {
-  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /** How long the clients write before each fault. */
   static final Duration SETTLE_TIME = Duration.ofSeconds(2);
 
   /** How long after its successor's first commit the old primary is freed again. */
-  private static final Duration UNDO_DELAY = Duration.ofSeconds(3);
+  private static final Duration FAULT_UNDO_DELAY = Duration.ofSeconds(3);
 
   private final FailoverScenario scenario;
   private final LabDashboard dashboard;
@@ -44,7 +44,7 @@ final class FailoverTrial {
   private final LocalWriters local;
   private final CommandContext commandContext;
   private final Time time;
-  private final Set<Long> previouslyLost = new HashSet<>();
+  private final Set<Long> previouslyLostIds = new HashSet<>();
 
   FailoverTrial(
       FailoverScenario scenario,
@@ -63,7 +63,7 @@ final class FailoverTrial {
 
   Run run() {
     LabNode primary = awaitStablePrimary();
-    previouslyLost.addAll(lostRowsOn(primary));
+    previouslyLostIds.addAll(lostRowsOn(primary));
     FailoverScenario.Target target =
         new FailoverScenario.Target(cluster.name(), primary, dashboard.client());
     long faultNanos = time.nanoTime();
@@ -71,7 +71,7 @@ final class FailoverTrial {
     scenario.strike(target);
     await("writes on another node", () -> commitOnNewPrimary(faultNanos, primary));
     if (scenario.needsUndo()) {
-      commandContext.pause(UNDO_DELAY);
+      commandContext.pause(FAULT_UNDO_DELAY);
       scenario.undo(target);
     }
     JsonNode incident = await("the end of the incident", () -> findEndedIncident(faultAt, primary));
@@ -121,11 +121,11 @@ final class FailoverTrial {
 
   private Optional<JsonNode> findEndedIncident(Instant faultAt, LabNode failedNode) {
     for (JsonNode incident : dashboard.client().get("/api/v1/incidents?limit=5").path("items")) {
-      boolean matches =
+      boolean incidentMatches =
           incident.path("old_primary").asText().equals(failedNode.name())
               && !incident.path("ended_at").isNull()
               && !Instant.parse(incident.path("ended_at").asText()).isBefore(faultAt);
-      if (matches) {
+      if (incidentMatches) {
         return Optional.of(incident);
       }
     }
@@ -157,8 +157,8 @@ final class FailoverTrial {
   /** A row lost in an earlier run is missing on every later primary, too. */
   private int countNewlyLostRows(LabNode successor) {
     Set<Long> lostIds = lostRowsOn(successor);
-    lostIds.removeAll(previouslyLost);
-    previouslyLost.addAll(lostIds);
+    lostIds.removeAll(previouslyLostIds);
+    previouslyLostIds.addAll(lostIds);
     return lostIds.size();
   }
 
@@ -173,8 +173,8 @@ final class FailoverTrial {
   }
 
   private <T> T await(String description, Supplier<Optional<T>> condition) {
-    long limit = time.nanoTime() + TIMEOUT.toNanos();
-    while (time.nanoTime() - limit < 0) {
+    long deadlineNanos = time.nanoTime() + AWAIT_TIMEOUT.toNanos();
+    while (time.nanoTime() - deadlineNanos < 0) {
       Optional<T> result = condition.get();
       if (result.isPresent()) {
         return result.get();
@@ -183,7 +183,7 @@ final class FailoverTrial {
     }
     throw new LauncherException(
         "Timed out after "
-            + TIMEOUT.toSeconds()
+            + AWAIT_TIMEOUT.toSeconds()
             + " s waiting for "
             + description
             + ": "
@@ -201,14 +201,14 @@ final class FailoverTrial {
 
     /** How many there are; zero means that the two never overlapped. */
     int count() {
-      OptionalLong first = firstSuccessorCommit();
-      if (first.isEmpty()) {
+      OptionalLong firstCommitNanos = firstSuccessorCommit();
+      if (firstCommitNanos.isEmpty()) {
         return 0;
       }
       return Math.toIntExact(
           commits.stream()
               .filter(row -> row.node().equals(oldPrimary))
-              .filter(row -> row.nanoTime() - first.getAsLong() > 0)
+              .filter(row -> row.nanoTime() - firstCommitNanos.getAsLong() > 0)
               .count());
     }
 

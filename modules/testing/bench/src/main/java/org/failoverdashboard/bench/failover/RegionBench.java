@@ -43,7 +43,7 @@ public final class RegionBench {
   /** Many writers share the cores with the servers; an outage is measured to so much. */
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(25);
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration MAX_DURATION = Duration.ofMinutes(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
@@ -52,25 +52,25 @@ public final class RegionBench {
 
   private final int clusters;
   private final CommandContext commandContext;
-  private final Path directory;
+  private final Path benchDirectory;
   private final LabDashboard dashboard;
   private final Map<LabCluster, LabWriter> writers = new LinkedHashMap<>();
 
   private RegionBench(int clusters, CommandContext commandContext) {
     this.clusters = clusters;
     this.commandContext = commandContext;
-    directory = BenchSetup.directory(commandContext, "bench", "A benchmark");
-    dashboard = BenchSetup.dashboard(commandContext, commandContext.repository(), directory);
+    benchDirectory = BenchSetup.directory(commandContext, "bench", "A benchmark");
+    dashboard = BenchSetup.dashboard(commandContext, commandContext.repository(), benchDirectory);
   }
 
   public static void run(List<String> arguments, CommandContext commandContext) {
     CliArguments options = CliArguments.parse(arguments, Set.of("clusters", "settle"));
     int clusters = options.count("clusters", 12);
     Duration settleTime = options.seconds("settle", 30);
-    new RegionBench(clusters, commandContext).measure(settleTime);
+    new RegionBench(clusters, commandContext).runBenchmark(settleTime);
   }
 
-  private void measure(Duration settleTime) {
+  private void runBenchmark(Duration settleTime) {
     CliConsole console = commandContext.console();
     console.step(
         "Starting Failover Dashboard and " + clusters + " clusters of two servers", this::startLab);
@@ -93,16 +93,16 @@ public final class RegionBench {
   }
 
   private LabWriter startWriter(LabCluster cluster) {
-    return LabWriter.start(cluster, WRITE_INTERVAL, TIMEOUT, commandContext.time());
+    return LabWriter.start(cluster, WRITE_INTERVAL, WRITE_TIMEOUT, commandContext.time());
   }
 
   private void startLab() {
     List<LabSpec> specs = new ArrayList<>();
-    for (int number = 1; number <= clusters; number++) {
-      String name = "c%02d".formatted(number);
-      String other = OTHER_REGIONS.get(number % OTHER_REGIONS.size());
+    for (int clusterNumber = 1; clusterNumber <= clusters; clusterNumber++) {
+      String name = "c%02d".formatted(clusterNumber);
+      String other = OTHER_REGIONS.get(clusterNumber % OTHER_REGIONS.size());
       specs.add(
-          LabSpec.asynchronous(name, directory.resolve(name), REGION, other).withoutProxies());
+          LabSpec.asynchronous(name, benchDirectory.resolve(name), REGION, other).withoutProxies());
     }
     dashboard.startLab(specs);
     // No cool-down, because the events follow each other closely.
@@ -119,7 +119,7 @@ public final class RegionBench {
 
     await("every cluster to be healthy again", this::isSettled);
     commandContext.pause(SETTLE_TIME);
-    long before = commandContext.time().nanoTime();
+    long startNanos = commandContext.time().nanoTime();
     Instant startedAt = commandContext.time().now();
     action.run();
     writers.forEach((cluster, writer) ->
@@ -127,16 +127,16 @@ public final class RegionBench {
             cluster.name() + " to accept writes " + (inHomeRegion ? "in " : "outside ") + REGION,
             () -> isWriting(cluster, writer, inHomeRegion)));
     await("the incident of every cluster", () -> phaseTimes(startedAt).size() == clusters);
-    Map<String, Map<String, Double>> phases = phaseTimes(startedAt);
+    Map<String, Map<String, Double>> phasesByCluster = phaseTimes(startedAt);
     List<Outage> outages = new ArrayList<>();
     writers.forEach((cluster, writer) ->
         outages.add(
             measureOutage(
                 cluster,
                 writer,
-                before,
+                startNanos,
                 inHomeRegion,
-                phases.getOrDefault(cluster.name(), Map.of()))));
+                phasesByCluster.getOrDefault(cluster.name(), Map.of()))));
     Event event = new Event(description, outages);
     commandContext.console().print(event.formatLine());
     return event;
@@ -144,15 +144,15 @@ public final class RegionBench {
 
   /** Of each cluster that takes writes again, by its newest incident since then. */
   private Map<String, Map<String, Double>> phaseTimes(Instant since) {
-    Map<String, Map<String, Double>> phases = new HashMap<>();
+    Map<String, Map<String, Double>> phasesByCluster = new HashMap<>();
     for (JsonNode incident : dashboard.client().get("/api/v1/incidents?limit=1000").path("items")) {
       Map<String, Double> incidentPhases = FailoverTrial.phaseTimes(incident);
       if (incidentPhases.containsKey("writable")
           && !Instant.parse(incident.path("started_at").asText()).isBefore(since)) {
-        phases.putIfAbsent(incident.path("cluster").asText(), incidentPhases);
+        phasesByCluster.putIfAbsent(incident.path("cluster").asText(), incidentPhases);
       }
     }
-    return phases;
+    return phasesByCluster;
   }
 
   /** Old primaries are copied anew, many at once: that takes its time. */

@@ -35,7 +35,7 @@ record RegionResult(int clusters, List<Event> events) {
       return outages.stream().mapToDouble(metric).sorted().toArray();
     }
 
-    private double worst(ToDoubleFunction<Outage> metric) {
+    private double maxValue(ToDoubleFunction<Outage> metric) {
       return outages.stream().mapToDouble(metric).max().orElse(0);
     }
 
@@ -50,7 +50,7 @@ record RegionResult(int clusters, List<Event> events) {
               what,
               outages.size(),
               FailoverBenchResult.percentile(outagesMs, 0.5),
-              worst(Outage::withoutWritesMs),
+              maxValue(Outage::withoutWritesMs),
               lostRows());
     }
   }
@@ -81,15 +81,15 @@ record RegionResult(int clusters, List<Event> events) {
     List<String> missedGoals = new ArrayList<>();
     for (Event event : events) {
       if (event.what().equals(REGION_LOST)) {
-        double last = event.worst(Outage::servedAfterMs);
-        if (last > MAX_RECOVERY_MS) {
+        double maxRecoveryMs = event.maxValue(Outage::servedAfterMs);
+        if (maxRecoveryMs > MAX_RECOVERY_MS) {
           missedGoals.add(
               "The last cluster was served %.0f ms after the loss, and not within %d ms."
-                  .formatted(last, MAX_RECOVERY_MS));
+                  .formatted(maxRecoveryMs, MAX_RECOVERY_MS));
         }
         continue;
       }
-      double longestOutageMs = event.worst(Outage::withoutWritesMs);
+      double longestOutageMs = event.maxValue(Outage::withoutWritesMs);
       if (longestOutageMs > MAX_PLANNED_OUTAGE_MS) {
         missedGoals.add(
             "Region %s: a cluster was without writes for %.0f ms, and not for %d ms at most."
@@ -121,9 +121,9 @@ record RegionResult(int clusters, List<Event> events) {
               event.what(),
               Math.round(outagesMs[0]),
               Math.round(FailoverBenchResult.percentile(outagesMs, 0.5)),
-              Math.round(event.worst(Outage::withoutWritesMs)),
-              Math.round(event.worst(Outage::otherwiseMs)),
-              Math.round(event.worst(Outage::servedAfterMs)),
+              Math.round(event.maxValue(Outage::withoutWritesMs)),
+              Math.round(event.maxValue(Outage::otherwiseMs)),
+              Math.round(event.maxValue(Outage::servedAfterMs)),
               event.lostRows()));
     }
     return table.toString();

@@ -46,7 +46,7 @@ public final class SummaryBench {
   public static void run(List<String> arguments, CommandContext context) {
     CliArguments options =
         CliArguments.parse(arguments, Set.of("runs", "scenario", "set", "settle", "checkout"));
-    int runs = options.count("runs", 11);
+    int runCount = options.count("runs", 11);
     Duration settleTime = options.seconds("settle", 20);
     Map<String, String> settings = options.settings("set");
     Path checkout =
@@ -65,20 +65,20 @@ public final class SummaryBench {
     context.console().step("Warming up", () -> context.pause(settleTime));
     List<Row> rows = new ArrayList<>();
     for (FailoverScenario scenario : scenarios) {
-      rows.addAll(bench.measure(scenario, runs));
+      rows.addAll(bench.measureScenario(scenario, runCount));
     }
     bench.report(new SummaryResult(FailoverBench.serverVersion(bench.unmonitored), settings, rows));
   }
 
   private static SummaryBench start(
       CommandContext context, Path checkout, Map<String, String> settings) {
-    Path directory = BenchSetup.directory(context, "bench", "A benchmark");
+    Path benchDirectory = BenchSetup.directory(context, "bench", "A benchmark");
     Function<String, LabSpec> spec =
         name ->
-            LabSpec.synchronous(name, directory.resolve(name), FailoverBench.REGIONS)
+            LabSpec.synchronous(name, benchDirectory.resolve(name), FailoverBench.REGIONS)
                 .withPostgresDefaults()
                 .with(settings);
-    LabDashboard dashboard = BenchSetup.dashboard(context, checkout, directory);
+    LabDashboard dashboard = BenchSetup.dashboard(context, checkout, benchDirectory);
     dashboard.startLab(List.of(spec.apply("direct").withoutProxies(), spec.apply("proxied")));
     LabCluster unmonitored = LabCluster.start(spec.apply("floor").withoutProxies(), context.time());
     ShutdownHook.register("end-floor", unmonitored::close);
@@ -89,27 +89,27 @@ public final class SummaryBench {
   }
 
   /** A timeout dominates a hang or partition, so these have no floor and need fewer runs. */
-  private List<Row> measure(FailoverScenario scenario, int runs) {
+  private List<Row> measureScenario(FailoverScenario scenario, int runs) {
     boolean hasBaseline =
         scenario == FailoverScenario.KILL || scenario == FailoverScenario.SWITCHOVER;
-    int rounds = hasBaseline ? runs : Math.ceilDiv(runs, 3);
+    int roundCount = hasBaseline ? runs : Math.ceilDiv(runs, 3);
     List<Double> baselineMs = new ArrayList<>();
-    Map<TimingProfile, List<Run>> results = new EnumMap<>(TimingProfile.class);
-    for (int round = 1; round <= rounds; round++) {
+    Map<TimingProfile, List<Run>> runsByProfile = new EnumMap<>(TimingProfile.class);
+    for (int round = 1; round <= roundCount; round++) {
       if (hasBaseline) {
         baselineMs.add(measureBaseline(scenario));
       }
       for (TimingProfile profile : TimingProfile.values()) {
         Run run = measureOnce(scenario, profile);
-        results.computeIfAbsent(profile, _ -> new ArrayList<>()).add(run);
+        runsByProfile.computeIfAbsent(profile, _ -> new ArrayList<>()).add(run);
         context
             .console()
             .print(
                 "%s, %s, run %d of %d: %.0f ms"
-                    .formatted(scenario.label(), profile.word(), round, rounds, run.rtoMs()));
+                    .formatted(scenario.label(), profile.word(), round, roundCount, run.rtoMs()));
       }
     }
-    return results.entrySet().stream()
+    return runsByProfile.entrySet().stream()
         .map(
             entry -> new Row(scenario.label(), entry.getKey().word(), entry.getValue(), baselineMs))
         .toList();

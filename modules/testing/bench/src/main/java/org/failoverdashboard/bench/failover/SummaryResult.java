@@ -26,17 +26,17 @@ record SummaryResult(String pg, Map<String, String> settings, List<Row> rows) {
   @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
   record Row(String scenario, String profile, List<Run> runs, List<Double> floorMs) {
     private String formatRow() {
-      List<Double> outages = runs.stream().map(Run::rtoMs).toList();
+      List<Double> outagesMs = runs.stream().map(Run::rtoMs).toList();
       return ROW_FORMAT.formatted(
           scenario,
           profile,
           runs.size(),
-          Math.round(median(outages)),
-          Math.round(Collections.max(outages)),
+          Math.round(median(outagesMs)),
+          Math.round(Collections.max(outagesMs)),
           floorMs.isEmpty() ? "" : Math.round(median(floorMs)),
           floorMs.isEmpty()
               ? ""
-              : String.format(Locale.ROOT, "%.2f", median(outages) / median(floorMs)));
+              : String.format(Locale.ROOT, "%.2f", median(outagesMs) / median(floorMs)));
     }
   }
 

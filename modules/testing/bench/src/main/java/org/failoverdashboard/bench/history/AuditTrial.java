@@ -64,7 +64,7 @@ final class AuditTrial {
   AuditResult run(int events) throws SQLException {
     commandContext.console().step("Filling %,d events".formatted(events), () -> fill(events));
     reports.fill();
-    Instant start = Instant.parse("2026-01-01T00:00:00Z");
+    Instant firstEventAt = Instant.parse("2026-01-01T00:00:00Z");
     List<HistoryResult.ReadTimes> readTimes =
         List.of(
             measureRead("the newest", () -> readPage(null, null, null)),
@@ -80,8 +80,8 @@ final class AuditTrial {
                 () -> readPage("person-" + random.nextInt(100), null, randomWord(3))),
             measureRead(
                 "a word with no matches", () -> readPage(null, null, "nobody" + random.nextInt(9))),
-            measureRead("a day", () -> readRandomDay(start, events)),
-            measureRead("an old page of a word", () -> readOldPage(start, events)),
+            measureRead("a day", () -> readRandomDay(firstEventAt, events)),
+            measureRead("an old page of a word", () -> readOldPage(firstEventAt, events)),
             measureRead(HistoryTrial.PAGE_LABEL, () -> readStreamPage(events)),
             reports.measureReads());
     return new AuditResult(
@@ -96,10 +96,10 @@ final class AuditTrial {
   }
 
   private void fill(int events) {
-    for (int from = 1; from <= events; from += ROWS_PER_STATEMENT) {
-      int to = Math.min(events, from + ROWS_PER_STATEMENT - 1);
+    for (int firstRow = 1; firstRow <= events; firstRow += ROWS_PER_STATEMENT) {
+      int to = Math.min(events, firstRow + ROWS_PER_STATEMENT - 1);
       sql.execute(
-          FILL_SQL.formatted(STREAM_COUNT, EVENT_INTERVAL_SECONDS, VOCABULARY_SIZE, from, to));
+          FILL_SQL.formatted(STREAM_COUNT, EVENT_INTERVAL_SECONDS, VOCABULARY_SIZE, firstRow, to));
     }
     sql.execute("vacuum analyze event");
   }
@@ -113,16 +113,16 @@ final class AuditTrial {
   /** From one of the events on, which stands in it. */
   private void readStreamPage(int events) throws SQLException {
     int fromPosition = 1 + random.nextInt(events);
-    String stream = DomainEvent.clusterStream("cluster-" + fromPosition % STREAM_COUNT);
-    if (history.page(stream, fromPosition + 1, STREAM_PAGE_SIZE) == 0) {
-      throw new LauncherException("A page of " + stream + " was empty.");
+    String streamName = DomainEvent.clusterStream("cluster-" + fromPosition % STREAM_COUNT);
+    if (history.page(streamName, fromPosition + 1, STREAM_PAGE_SIZE) == 0) {
+      throw new LauncherException("A page of " + streamName + " was empty.");
     }
   }
 
   private List<RecordedEvent> readRandomDay(Instant start, int events) {
-    Instant from = start.plusSeconds(random.nextLong((long) events * EVENT_INTERVAL_SECONDS));
+    Instant dayStart = start.plusSeconds(random.nextLong((long) events * EVENT_INTERVAL_SECONDS));
     return auditLog.page(
-        new AuditQuery(null, null, from, from.plus(Duration.ofDays(1)), List.of()),
+        new AuditQuery(null, null, dayStart, dayStart.plus(Duration.ofDays(1)), List.of()),
         null,
         PAGE_SIZE);
   }

@@ -84,27 +84,27 @@ public record HistoryBench(CliArguments options, Path directory, CommandContext 
   }
 
   private void runAuditTrial() {
-    int events = options.count("audit", 1_000_000);
+    int eventCount = options.count("audit", 1_000_000);
     DiskSpace.require(
         directory,
-        REQUIRED_DISK_MB + (long) events * BYTES_PER_EVENT / MEGABYTE,
+        REQUIRED_DISK_MB + (long) eventCount * BYTES_PER_EVENT / MEGABYTE,
         "The audit benchmark");
     AuditResult audit =
         withDatabase(
-            controlDatabase -> new AuditTrial(controlDatabase, commandContext).run(events));
+            controlDatabase -> new AuditTrial(controlDatabase, commandContext).run(eventCount));
     ResultFile.report(commandContext, "history-audit", audit, "\n" + audit.formatTable());
     requireTargetsMet(audit.meetsTargets());
   }
 
   private void runCrashTrial() {
-    int kills = options.count("kills", 50);
+    int killCount = options.count("kills", 50);
     int seed = options.count("seed", 1);
     CrashTrialResult result =
         commandContext
             .console()
             .stepWithResult(
-                "Killing " + kills + " times",
-                () -> new InstanceCrashTrial(directory, seed, commandContext).run(kills));
+                "Killing " + killCount + " times",
+                () -> new InstanceCrashTrial(directory, seed, commandContext).run(killCount));
     ResultFile.report(commandContext, "history-kills", result, "\n" + result.table());
     if (!result.kept()) {
       throw new LauncherException("The durability check failed.");
@@ -160,11 +160,11 @@ public record HistoryBench(CliArguments options, Path directory, CommandContext 
       if (connection == null) {
         connection = source.getConnection();
       }
-      Connection target = connection;
+      Connection openConnection = connection;
       return proxy(
           Connection.class,
           (method, arguments) ->
-              method.getName().equals("close") ? null : method.invoke(target, arguments));
+              method.getName().equals("close") ? null : method.invoke(openConnection, arguments));
     }
 
     private interface Call {

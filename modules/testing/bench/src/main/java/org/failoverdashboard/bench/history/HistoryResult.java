@@ -66,13 +66,13 @@ record HistoryResult(
     }
 
     static ReadTimes of(String label, double[] durationsMs) {
-      double[] sorted = Arrays.stream(durationsMs).sorted().toArray();
+      double[] sortedMs = Arrays.stream(durationsMs).sorted().toArray();
       return new ReadTimes(
           label,
-          sorted.length,
-          FailoverBenchResult.percentile(sorted, 0.5),
-          FailoverBenchResult.percentile(sorted, 0.95),
-          sorted[sorted.length - 1]);
+          sortedMs.length,
+          FailoverBenchResult.percentile(sortedMs, 0.5),
+          FailoverBenchResult.percentile(sortedMs, 0.95),
+          sortedMs[sortedMs.length - 1]);
     }
   }
 
@@ -80,11 +80,11 @@ record HistoryResult(
   boolean meetsTargets() {
     return events.perSecond() >= TARGET_EVENTS_PER_SECOND
         && samples.perSecond() >= TARGET_SAMPLES_PER_SECOND
-        && isWithin(HistoryTrial.PAGE_LABEL, PAGE_TARGET_MS)
-        && isWithin(HistoryTrial.chartLabel(days), CHART_TARGET_MS);
+        && readsWithinLimit(HistoryTrial.PAGE_LABEL, PAGE_TARGET_MS)
+        && readsWithinLimit(HistoryTrial.chartLabel(days), CHART_TARGET_MS);
   }
 
-  private boolean isWithin(String label, double limitMs) {
+  private boolean readsWithinLimit(String label, double limitMs) {
     return reads.stream()
         .filter(read -> read.what().equals(label))
         .allMatch(times -> times.p95Ms() <= limitMs);

@@ -54,7 +54,7 @@ final class HistoryTrial {
   private final CliConsole console;
   private final SplittableRandom random = new SplittableRandom(5);
   private final IdGenerator idGenerator;
-  private final Instant start;
+  private final Instant startTime;
 
   HistoryTrial(DataSource controlDatabase, Size size, CommandContext commandContext) {
     this.controlDatabase = controlDatabase;
@@ -65,22 +65,22 @@ final class HistoryTrial {
     this.commandContext = commandContext;
     this.console = commandContext.console();
     this.idGenerator = new UuidV7(commandContext.time(), random);
-    this.start =
+    this.startTime =
         commandContext.time().now().minus(Duration.ofHours(3)).truncatedTo(ChronoUnit.HOURS);
-    this.fill = new HistoryFill(sql, start);
+    this.fill = new HistoryFill(sql, startTime);
   }
 
   HistoryResult run(int days) throws SQLException {
-    Instant end = start.plus(Duration.ofDays(1));
+    Instant end = startTime.plus(Duration.ofDays(1));
     // As many partitions as there are at any time: raw samples are kept for a week.
-    Instant oldest = start.minus(Duration.ofDays(7)).minusSeconds(size.samples() / nodeCount);
+    Instant oldest = startTime.minus(Duration.ofDays(7)).minusSeconds(size.samples() / nodeCount);
     history.createPartitions(SampleResolution.RAW, oldest, end);
-    history.createPartitions(SampleResolution.MINUTE, start.minus(Duration.ofDays(days)), end);
-    history.createPartitions(SampleResolution.HOUR, start.minus(Duration.ofDays(days)), end);
+    history.createPartitions(SampleResolution.MINUTE, startTime.minus(Duration.ofDays(days)), end);
+    history.createPartitions(SampleResolution.HOUR, startTime.minus(Duration.ofDays(days)), end);
     List<Double> eventRates =
         console.stepWithResult(
             "Writing events",
-            () -> sampleRates(this::writeEventBatch, EVENT_BATCH_SIZE, size.events()));
+            () -> measureRates(this::writeEventBatch, EVENT_BATCH_SIZE, size.events()));
     long eventBytes = tableBytes("event");
     List<Double> sampleRates = writeSamples();
     long sampleBytes = tableBytes("sample");
@@ -113,7 +113,7 @@ final class HistoryTrial {
           "Filling in older samples", () -> fill.writeSampleBatch(size.samples(), nodeCount));
     }
     return console.stepWithResult(
-        "Writing samples", () -> sampleRates(this::writeSampleBatch, nodeCount, 1));
+        "Writing samples", () -> measureRates(this::writeSampleBatch, nodeCount, 1));
   }
 
   private int eventCount;
@@ -121,12 +121,12 @@ final class HistoryTrial {
   private void writeEventBatch() throws SQLException {
     List<DomainEvent> batch = new ArrayList<>();
     for (int i = 0; i < EVENT_BATCH_SIZE; i++) {
-      batch.add(event(eventCount++));
+      batch.add(createEvent(eventCount++));
     }
     history.append(batch);
   }
 
-  private DomainEvent event(int number) {
+  private DomainEvent createEvent(int number) {
     return new DomainEvent(
         idGenerator.next(),
         DomainEvent.clusterStream("cluster-" + random.nextInt(STREAM_COUNT)),
@@ -146,11 +146,11 @@ final class HistoryTrial {
             random.nextInt(1_000_000)));
   }
 
-  private int second;
+  private int elapsedSeconds;
 
   /** Every node once: a second of a fleet. */
   private void writeSampleBatch() throws SQLException {
-    Instant sampledAt = start.plusSeconds(second++);
+    Instant sampledAt = startTime.plusSeconds(elapsedSeconds++);
     List<NodeSample> batch = new ArrayList<>(nodeCount);
     for (int node = 0; node < nodeCount; node++) {
       double latency = 20 + random.nextDouble() * 5;
@@ -163,34 +163,34 @@ final class HistoryTrial {
   /** How long adding up a minute of the whole fleet takes, in ms. */
   private double measureRollUp() throws SQLException {
     long startNanos = commandContext.time().nanoTime();
-    int buckets = history.rollUp();
-    return buckets == 0 ? 0 : elapsedMs(startNanos) / buckets;
+    int bucketCount = history.rollUp();
+    return bucketCount == 0 ? 0 : elapsedMs(startNanos) / bucketCount;
   }
 
   private List<HistoryResult.ReadTimes> measureReads(int days) throws SQLException {
     sql.execute("analyze event; analyze sample");
     List<NodeId> chartedNodes = chartedNodes();
-    Instant end = start.plusSeconds(second);
+    Instant endTime = startTime.plusSeconds(elapsedSeconds);
     long eventCount = countRows("event");
     return List.of(
-        measureRead(PAGE_LABEL, () -> readPage(eventCount)),
+        measureRead(PAGE_LABEL, () -> readEventPage(eventCount)),
         measureRead(
             chartLabel(days),
-            () -> readChart(chartedNodes, end, Duration.ofDays(days), CHART_POINTS)),
+            () -> readChart(chartedNodes, endTime, Duration.ofDays(days), CHART_POINTS)),
         measureRead(
             "chart of " + days + " days, 5,000 points",
-            () -> readChart(chartedNodes, end, Duration.ofDays(days), 5_000)),
+            () -> readChart(chartedNodes, endTime, Duration.ofDays(days), 5_000)),
         measureRead(
             "chart of 7 days",
-            () -> readChart(chartedNodes, end, Duration.ofDays(7), CHART_POINTS)),
+            () -> readChart(chartedNodes, endTime, Duration.ofDays(7), CHART_POINTS)),
         measureRead(
             "chart of 15 minutes",
-            () -> readChart(chartedNodes, end, Duration.ofMinutes(15), CHART_POINTS)));
+            () -> readChart(chartedNodes, endTime, Duration.ofMinutes(15), CHART_POINTS)));
   }
 
-  private void readPage(long eventCount) throws SQLException {
-    String stream = DomainEvent.clusterStream("cluster-" + random.nextInt(STREAM_COUNT));
-    history.page(stream, 1 + random.nextLong(eventCount), 50);
+  private void readEventPage(long eventCount) throws SQLException {
+    String streamName = DomainEvent.clusterStream("cluster-" + random.nextInt(STREAM_COUNT));
+    history.page(streamName, 1 + random.nextLong(eventCount), 50);
   }
 
   private void readChart(List<NodeId> chartedNodes, Instant end, Duration range, int points) {
@@ -211,21 +211,21 @@ final class HistoryTrial {
   }
 
   /** Repeats the work, and returns the rows written in each whole second. */
-  private List<Double> sampleRates(Work work, int batchSize, int minRows) {
-    List<Double> rates = new ArrayList<>();
-    long rows = 0;
+  private List<Double> measureRates(Work work, int batchSize, int minRows) {
+    List<Double> rowsPerSecond = new ArrayList<>();
+    long totalRows = 0;
     long startNanos = commandContext.time().nanoTime();
     long windowStart = startNanos;
     long windowRows = 0;
     try {
-      while (rows < minRows
+      while (totalRows < minRows
           || commandContext.time().nanoTime() - startNanos < size.seconds().toNanos()) {
         work.run();
-        rows += batchSize;
+        totalRows += batchSize;
         windowRows += batchSize;
         long now = commandContext.time().nanoTime();
         if (now - windowStart >= 1_000_000_000L) {
-          rates.add(windowRows * 1e9 / (now - windowStart));
+          rowsPerSecond.add(windowRows * 1e9 / (now - windowStart));
           windowStart = now;
           windowRows = 0;
         }
@@ -233,13 +233,13 @@ final class HistoryTrial {
     } catch (SQLException e) {
       throw new LauncherException("Writing failed: " + e.getMessage(), e);
     }
-    return rates;
+    return rowsPerSecond;
   }
 
   private List<NodeId> chartedNodes() throws SQLException {
-    String first =
+    String nodeIdsSql =
         "select node_id from sample_series order by id limit " + HistoryFill.CHARTED_NODES;
-    return Sql.list(controlDatabase, first, row -> new NodeId(row.getObject(1, UUID.class)));
+    return Sql.list(controlDatabase, nodeIdsSql, row -> new NodeId(row.getObject(1, UUID.class)));
   }
 
   private static NodeId nodeId(int number) {
@@ -306,7 +306,7 @@ final class HistoryTrial {
     }
 
     private void fillAggregates(String table, int days, int seconds) {
-      String metric =
+      String metricValuesSql =
           "%1$d, 10 + random(), 40 + 100 * random(), 25 + random(), 25, 38 + random(), 39 + random()"
               .formatted(seconds);
       sql.execute(
@@ -318,7 +318,7 @@ final class HistoryTrial {
            cross join (select id from sample_series order by id limit %6$d) series
            order by at\
           """
-              .formatted(table, seconds, metric, before, days, CHARTED_NODES));
+              .formatted(table, seconds, metricValuesSql, before, days, CHARTED_NODES));
       // As autovacuum does before long; until then no index is read alone.
       sql.execute("vacuum (analyze) " + table);
     }

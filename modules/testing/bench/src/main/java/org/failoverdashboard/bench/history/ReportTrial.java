@@ -55,29 +55,29 @@ final class ReportTrial {
   private final SplittableRandom random = new SplittableRandom(7);
   private final IdGenerator idGenerator;
   private final Cluster cluster;
-  private final Instant start;
-  private final List<UUID> incidents = new ArrayList<>();
+  private final Instant startTime;
+  private final List<UUID> incidentIds = new ArrayList<>();
 
   ReportTrial(DataSource controlDatabase, CommandContext commandContext) {
     this.history = new StandaloneHistory(controlDatabase, "bench", commandContext.time());
     this.commandContext = commandContext;
     this.idGenerator = new UuidV7(commandContext.time(), random.split());
-    this.cluster = cluster();
+    this.cluster = createCluster();
     this.reports = history.reports(new OneCluster(cluster));
-    this.start =
+    this.startTime =
         commandContext.time().now().minus(Duration.ofDays(1)).truncatedTo(ChronoUnit.HOURS);
   }
 
   /** Makes them, among what is there. */
   void fill() throws SQLException {
-    Instant end = start.plus(INCIDENT_INTERVAL.multipliedBy(INCIDENT_COUNT));
-    history.createPartitions(SampleResolution.RAW, start.minus(Duration.ofDays(1)), end);
+    Instant endTime = startTime.plus(INCIDENT_INTERVAL.multipliedBy(INCIDENT_COUNT));
+    history.createPartitions(SampleResolution.RAW, startTime.minus(Duration.ofDays(1)), endTime);
     for (int i = 0; i < INCIDENT_COUNT; i++) {
-      UUID incident = idGenerator.next();
-      Instant startedAt = start.plus(INCIDENT_INTERVAL.multipliedBy(i));
-      history.append(events(incident, startedAt));
-      history.write(samples(startedAt));
-      incidents.add(incident);
+      UUID incidentId = idGenerator.next();
+      Instant startedAt = startTime.plus(INCIDENT_INTERVAL.multipliedBy(i));
+      history.append(createEvents(incidentId, startedAt));
+      history.write(createSamples(startedAt));
+      incidentIds.add(incidentId);
     }
   }
 
@@ -85,21 +85,21 @@ final class ReportTrial {
     double[] durationsMs = new double[INCIDENT_COUNT];
     for (int i = 0; i < INCIDENT_COUNT; i++) {
       long startNanos = commandContext.time().nanoTime();
-      boolean complete =
+      boolean reportComplete =
           reports
-              .report(incidents.get(random.nextInt(INCIDENT_COUNT)))
+              .report(incidentIds.get(random.nextInt(INCIDENT_COUNT)))
               .filter(report -> report.lag().size() == NODE_COUNT)
               .filter(report -> report.timeline().size() >= EVENTS_PER_INCIDENT)
               .isPresent();
       durationsMs[i] = (commandContext.time().nanoTime() - startNanos) / 1e6;
-      if (!complete) {
+      if (!reportComplete) {
         throw new LauncherException("A report is incomplete.");
       }
     }
     return HistoryResult.ReadTimes.of(AuditTrial.REPORT_LABEL, durationsMs);
   }
 
-  private List<DomainEvent> events(UUID incident, Instant startedAt) {
+  private List<DomainEvent> createEvents(UUID incidentId, Instant startedAt) {
     List<DomainEvent> events = new ArrayList<>();
     for (int i = 0; i < EVENTS_PER_INCIDENT + UNRELATED_EVENTS; i++) {
       Instant occurredAt =
@@ -109,23 +109,23 @@ final class ReportTrial {
           i % (UNRELATED_EVENTS / EVENTS_PER_INCIDENT + 1) == 0
               && i / (UNRELATED_EVENTS / EVENTS_PER_INCIDENT + 1) < EVENTS_PER_INCIDENT;
       int number = i / (UNRELATED_EVENTS / EVENTS_PER_INCIDENT + 1);
-      String type =
+      String eventType =
           inIncident
               ? number < PHASES.size() ? "incident." + PHASES.get(number) : "failover.step_intended"
               : "node.state_changed";
-      events.add(event(type, occurredAt, inIncident ? incident : null));
+      events.add(createEvent(eventType, occurredAt, inIncident ? incidentId : null));
     }
     return events;
   }
 
-  private DomainEvent event(String type, Instant occurredAt, @Nullable UUID incident) {
+  private DomainEvent createEvent(String type, Instant occurredAt, @Nullable UUID incidentId) {
     return new DomainEvent(
         idGenerator.next(),
         DomainEvent.clusterStream(cluster.name()),
         type,
         occurredAt,
         Actor.observer("bench"),
-        incident,
+        incidentId,
         "The primary does not answer, and no standby hears it",
         Map.of(
             "primary", "bench-0",
@@ -135,7 +135,7 @@ final class ReportTrial {
   }
 
   /** Every second of it and around it. */
-  private List<NodeSample> samples(Instant startedAt) {
+  private List<NodeSample> createSamples(Instant startedAt) {
     List<NodeSample> samples = new ArrayList<>();
     for (long second = -SAMPLE_MARGIN.toSeconds();
         second < INCIDENT_DURATION.plus(SAMPLE_MARGIN).toSeconds();
@@ -149,7 +149,7 @@ final class ReportTrial {
     return samples;
   }
 
-  private static Cluster cluster() {
+  private static Cluster createCluster() {
     List<Node> nodes = new ArrayList<>();
     for (int i = 0; i < NODE_COUNT; i++) {
       HostPort address = new HostPort("192.0.2." + (i + 1), 5432);

@@ -69,21 +69,21 @@ public final class LagBench {
   }
 
   private final CommandContext context;
-  private final Path directory;
+  private final Path benchDirectory;
   private final LabDashboard dashboard;
   private final LabCluster cluster;
   private final LabNode primary;
 
   private LagBench(CommandContext context) {
     this.context = context;
-    directory = BenchSetup.directory(context, "bench", "A benchmark");
+    benchDirectory = BenchSetup.directory(context, "bench", "A benchmark");
     dashboard =
         LabDashboard.start(
-            LabDashboard.Options.onFreePorts(context.repository(), directory, Map.of()),
+            LabDashboard.Options.onFreePorts(context.repository(), benchDirectory, Map.of()),
             List.of(
                 LabSpec.asynchronous(
                         "bench",
-                        directory.resolve("bench"),
+                        benchDirectory.resolve("bench"),
                         "eu-central-1",
                         "eu-west-1",
                         "us-east-1")
@@ -98,15 +98,15 @@ public final class LagBench {
   public static void run(List<String> arguments, CommandContext context) {
     CliArguments options =
         CliArguments.parse(arguments, Set.of("runs", "seconds", "replay-percent"));
-    int runs = options.count("runs", 3);
-    int seconds = options.count("seconds", 90);
+    int runCount = options.count("runs", 3);
+    int durationSeconds = options.count("seconds", 90);
     double replayShare = options.count("replay-percent", 8) / 100.0;
     context.console().print("Starting Failover Dashboard and three servers");
     LagBench bench = new LagBench(context);
     Pgbench.initialize(bench.primary);
-    bench.checkHealthy(seconds);
+    bench.checkHealthy(durationSeconds);
     try {
-      ResultFile.write(context, "lag", bench.measure(runs, replayShare));
+      ResultFile.write(context, "lag", bench.measureRuns(runCount, replayShare));
     } catch (IOException e) {
       throw new LauncherException("The benchmark failed: " + e.getMessage(), e);
     }
@@ -131,29 +131,29 @@ public final class LagBench {
                     seconds, SqlClient.on(primary).number("select count(*) from pgbench_history")));
   }
 
-  private List<Run> measure(int runs, double replayShare) throws IOException {
-    Path script = Files.writeString(directory.resolve("load.sql"), PGBENCH_SCRIPT);
-    ProcessUser.detect().chown(script);
+  private List<Run> measureRuns(int runs, double replayShare) throws IOException {
+    Path pgbenchScript = Files.writeString(benchDirectory.resolve("load.sql"), PGBENCH_SCRIPT);
+    ProcessUser.detect().chown(pgbenchScript);
     LabNode slowReplayNode = cluster.nodes().get(1);
     LabNode slowNetworkNode = cluster.nodes().get(2);
     List<Run> results = new ArrayList<>();
-    try (Pgbench load = Pgbench.start(primary, "-R200", "-f" + script);
+    try (Pgbench load = Pgbench.start(primary, "-R200", "-f" + pgbenchScript);
         ReplayThrottle throttle = new ReplayThrottle(slowReplayNode, 1)) {
       context.pause(WARM_UP);
       for (int run = 0; run < runs; run++) {
-        long start = walPosition();
+        long startWalPosition = walPosition();
         throttle.setShare(0);
         primary.replicationProxy().fault(slowNetworkNode.name(), LinkFault.throttled(512 << 10));
         context.pause(FAULT_DURATION);
-        long walRate = (walPosition() - start) / FAULT_DURATION.toSeconds();
+        long walRate = (walPosition() - startWalPosition) / FAULT_DURATION.toSeconds();
         throttle.setShare(replayShare);
         primary
             .replicationProxy()
             .fault(slowNetworkNode.name(), LinkFault.throttled(walRate * 7 / 4));
-        Map<LabNode, List<Reading>> readings =
+        Map<LabNode, List<Reading>> readingsByStandby =
             awaitCatchUp(List.of(slowReplayNode, slowNetworkNode));
         load.requireRunning();
-        readings.forEach((node, series) ->
+        readingsByStandby.forEach((node, series) ->
             results.add(evaluate(node.equals(slowReplayNode) ? "replay" : "network", series)));
       }
     }
@@ -165,28 +165,28 @@ public final class LagBench {
   }
 
   private Map<LabNode, List<Reading>> awaitCatchUp(List<LabNode> standbys) {
-    Map<LabNode, List<Reading>> readings = new HashMap<>();
-    List<LabNode> lagging = new ArrayList<>(standbys);
-    long start = context.time().nanoTime();
-    while (!lagging.isEmpty()) {
+    Map<LabNode, List<Reading>> readingsByStandby = new HashMap<>();
+    List<LabNode> laggingStandbys = new ArrayList<>(standbys);
+    long startNanos = context.time().nanoTime();
+    while (!laggingStandbys.isEmpty()) {
       JsonNode nodes = dashboard.status(cluster).path("nodes");
-      double seconds = (context.time().nanoTime() - start) / 1e9;
-      if (seconds > TIMEOUT_SECONDS) {
+      double elapsedSeconds = (context.time().nanoTime() - startNanos) / 1e9;
+      if (elapsedSeconds > TIMEOUT_SECONDS) {
         throw new LauncherException("A standby did not catch up. Raise --replay-percent.");
       }
       for (JsonNode node : nodes) {
         LabNode standby = cluster.node(node.path("name").asText());
-        Reading reading = new Reading(seconds, node);
-        if (lagging.contains(standby)) {
-          readings.computeIfAbsent(standby, _ -> new ArrayList<>()).add(reading);
+        Reading reading = new Reading(elapsedSeconds, node);
+        if (laggingStandbys.contains(standby)) {
+          readingsByStandby.computeIfAbsent(standby, _ -> new ArrayList<>()).add(reading);
         }
         if (!reading.isLagging()) {
-          lagging.remove(standby);
+          laggingStandbys.remove(standby);
         }
       }
       context.pause(POLL_INTERVAL);
     }
-    return readings;
+    return readingsByStandby;
   }
 
   private Run evaluate(String limit, List<Reading> readings) {
@@ -201,21 +201,21 @@ public final class LagBench {
           "The standby limited by %s caught up in %.0f s without a forecast. Lower --replay-percent."
               .formatted(limit, end));
     }
-    double[] errors =
+    double[] errorPercents =
         forecasts.stream()
             .mapToDouble(
                 it -> 100 * Math.abs(it.catchUpMs().asDouble() / 1e3 / (end - it.atSeconds()) - 1))
             .sorted()
             .toArray();
-    Reading first = forecasts.getFirst();
+    Reading firstForecast = forecasts.getFirst();
     Run run =
         new Run(
             limit,
-            first.node().at("/lag_analysis/cause").asText(),
-            first.catchUpMs().asDouble() / 1e3,
-            end - first.atSeconds(),
-            errors[errors.length / 2],
-            errors[errors.length - 1]);
+            firstForecast.node().at("/lag_analysis/cause").asText(),
+            firstForecast.catchUpMs().asDouble() / 1e3,
+            end - firstForecast.atSeconds(),
+            errorPercents[errorPercents.length / 2],
+            errorPercents[errorPercents.length - 1]);
     context
         .console()
         .print(

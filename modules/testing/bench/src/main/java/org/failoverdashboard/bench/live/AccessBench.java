@@ -32,12 +32,12 @@ public final class AccessBench {
           + "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: 10000\r\n\r\n";
 
   private final CommandContext commandContext;
-  private final int connections;
+  private final int connectionCount;
   private final Duration length;
   private final Measurements measurements = new Measurements();
 
-  private AccessBench(int connections, Duration length, CommandContext commandContext) {
-    this.connections = connections;
+  private AccessBench(int connectionCount, Duration length, CommandContext commandContext) {
+    this.connectionCount = connectionCount;
     this.length = length;
     this.commandContext = commandContext;
   }
@@ -51,10 +51,10 @@ public final class AccessBench {
             "Usage: ./failover bench access [--connections N] [--seconds N].");
     new AccessBench(
             options.count("connections", 1_000), options.seconds("seconds", 30), commandContext)
-        .measure();
+        .runBenchmark();
   }
 
-  private void measure() {
+  private void runBenchmark() {
     Path directory = BenchSetup.directory(commandContext, "bench-access", "The access benchmark");
     CliConsole console = commandContext.console();
     var settings =
@@ -90,10 +90,10 @@ public final class AccessBench {
   private void measureWithSlowSenders(
       DashboardServer dashboardServer, String requestPrefix, String label, RestLoad load) {
     try (SlowSenders senders =
-        SlowSenders.open(dashboardServer.uri(), connections, requestPrefix, BYTE_INTERVAL)) {
+        SlowSenders.open(dashboardServer.uri(), connectionCount, requestPrefix, BYTE_INTERVAL)) {
       Histogram latency = load.run(PATHS, REQUESTS_PER_SECOND, length);
       measurements.recordPercentiles(
-          SECTION, "beside " + connections + " slow " + label, latency, 0.95, P95_TARGET_MS);
+          SECTION, "beside " + connectionCount + " slow " + label, latency, 0.95, P95_TARGET_MS);
       measurements.recordValue(
           SECTION, "slow " + label + " closed by the server", senders.closedCount(), "");
     }

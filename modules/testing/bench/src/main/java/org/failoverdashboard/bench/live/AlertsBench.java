@@ -70,18 +70,18 @@ public final class AlertsBench {
 
   private static void measureScrapes(LoadTestEnvironment environment, Measurements measurements) {
     MetricsScraper metricsScraper = MetricsScraper.of(environment.firstInstance());
-    String text = "";
+    String metricsText = "";
     double maxScrapeTime = 0;
     for (int i = 0; i < SCRAPE_COUNT; i++) {
       long startNanos = environment.commandContext().time().nanoTime();
-      text = metricsScraper.scrape();
+      metricsText = metricsScraper.scrape();
       maxScrapeTime =
           Math.max(
               maxScrapeTime, (environment.commandContext().time().nanoTime() - startNanos) / 1e6);
     }
-    long seriesCount = text.lines().filter(line -> !line.startsWith("#")).count();
+    long seriesCount = metricsText.lines().filter(line -> !line.startsWith("#")).count();
     measurements.recordValue(METRICS_SECTION, "series", seriesCount, "");
-    measurements.recordValue(METRICS_SECTION, "size", text.length() / 1e6, "MB");
+    measurements.recordValue(METRICS_SECTION, "size", metricsText.length() / 1e6, "MB");
     measurements.recordValue(
         METRICS_SECTION, "slowest of " + SCRAPE_COUNT + " scrapes", maxScrapeTime, "ms");
   }

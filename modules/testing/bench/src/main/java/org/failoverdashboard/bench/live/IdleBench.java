@@ -16,7 +16,7 @@ import org.failoverdashboard.launcher.CommandContext;
  * connected. A baseline checkout runs at the same time, so that both meet the same machine load.
  */
 public final class IdleBench {
-  private static final int DEMO_NODES = 7;
+  private static final int DEMO_NODE_COUNT = 7;
 
   private IdleBench() {}
 
@@ -28,45 +28,45 @@ public final class IdleBench {
             Set.of("baseline", "settle", "seconds"),
             "Usage: ./failover bench idle [--baseline DIR] [--settle SECONDS] [--seconds N].");
     Duration settleTime = options.seconds("settle", 120);
-    Duration length = options.seconds("seconds", 60);
+    Duration runDuration = options.seconds("seconds", 60);
     List<Path> checkouts = new ArrayList<>(List.of(context.repository()));
     if (options.options().containsKey("baseline")) {
       checkouts.add(LauncherProcess.checkout(options.option("baseline", "")));
     }
-    Path directory = BenchSetup.directory(context, "bench-idle", "The idle benchmark");
+    Path benchDirectory = BenchSetup.directory(context, "bench-idle", "The idle benchmark");
     CliConsole console = context.console();
     List<LauncherProcess> demos = new ArrayList<>();
     try {
       for (Path checkout : checkouts) {
         List<String> command = List.of(checkout.resolve("failover").toString(), "demo");
-        Path log = directory.resolve("demo-" + demos.size() + ".log");
-        demos.add(LauncherProcess.start(command, Map.of(), log, context));
+        Path logFile = benchDirectory.resolve("demo-" + demos.size() + ".log");
+        demos.add(LauncherProcess.start(command, Map.of(), logFile, context));
       }
       console.step(
           "Starting the demo", () -> demos.forEach(demo -> demo.awaitOutput("Ctrl-C stops")));
       console.step("Warming up", () -> context.pause(settleTime));
       Measurements result =
-          console.stepWithResult("Measuring", () -> measure(demos, length, context));
-      result.report(context, "idle", DEMO_NODES);
+          console.stepWithResult("Measuring", () -> measureIdleUsage(demos, runDuration, context));
+      result.report(context, "idle", DEMO_NODE_COUNT);
     } finally {
       demos.forEach(LauncherProcess::stop);
     }
   }
 
-  private static Measurements measure(
+  private static Measurements measureIdleUsage(
       List<LauncherProcess> demos, Duration length, CommandContext context) {
-    List<ProcessStats> instances = demos.stream().map(LauncherProcess::instanceStats).toList();
-    List<ProcessStats.Moment> before = instances.stream().map(ProcessStats::snapshot).toList();
+    List<ProcessStats> instanceStats = demos.stream().map(LauncherProcess::instanceStats).toList();
+    List<ProcessStats.Moment> before = instanceStats.stream().map(ProcessStats::snapshot).toList();
     context.pause(length);
     Measurements result = new Measurements();
-    double cpuPercent = instances.getFirst().cpuSince(before.getFirst());
+    double cpuPercent = instanceStats.getFirst().cpuSince(before.getFirst());
     result.recordValue("idle", "CPU usage, of one core", cpuPercent, "%");
-    result.recordValue("idle", "memory, resident", instances.getFirst().residentMb(), "MB");
-    if (instances.size() > 1) {
-      double baselineCpu = instances.getLast().cpuSince(before.getLast());
+    result.recordValue("idle", "memory, resident", instanceStats.getFirst().residentMb(), "MB");
+    if (instanceStats.size() > 1) {
+      double baselineCpu = instanceStats.getLast().cpuSince(before.getLast());
       result.recordValue("idle", "baseline: CPU usage, of one core", baselineCpu, "%");
       result.recordValue(
-          "idle", "baseline: memory, resident", instances.getLast().residentMb(), "MB");
+          "idle", "baseline: memory, resident", instanceStats.getLast().residentMb(), "MB");
       result.recordValue(
           "idle", "CPU usage relative to the baseline", 100 * cpuPercent / baselineCpu, "%");
     }

@@ -20,10 +20,10 @@ final class InventoryDocument {
     List<Object> regions = new ArrayList<>();
     List<Object> clusters = new ArrayList<>();
     for (int i = 0; i < nodeCount; i++) {
-      String code = regionCode(i);
+      String regionCode = regionCode(i);
       regions.add(
           Map.of(
-              "code", code,
+              "code", regionCode,
               "name", "Place " + i,
               "latitude", -50.0 + i * 37 % 115,
               "longitude", -170.0 + i * 71 % 340,
@@ -34,7 +34,7 @@ final class InventoryDocument {
               "policy",
                   Map.of(
                       "probe_interval_ms", probeIntervalMs, "silence_limit_ms", SILENCE_LIMIT_MS),
-              "nodes", List.of(node(i, code, servers.address(i)))));
+              "nodes", List.of(nodeEntry(i, regionCode, servers.address(i)))));
     }
     return Map.of("regions", regions, "clusters", clusters);
   }
@@ -43,7 +43,7 @@ final class InventoryDocument {
     return String.format("place-%04d", node);
   }
 
-  private static Map<String, Object> node(int i, String region, HostPort address) {
+  private static Map<String, Object> nodeEntry(int i, String region, HostPort address) {
     return Map.of(
         "name",
         "node-" + i,

@@ -58,14 +58,14 @@ public record LauncherProcess(ChildProcess process, CommandContext context) {
 
   /** Returns the resource usage of the Liberty process. */
   ProcessStats instanceStats() {
-    long pid =
+    long instancePid =
         ProcessHandle.of(process.pid()).stream()
             .flatMap(ProcessHandle::descendants)
             .filter(child -> child.info().command().orElse("").endsWith("/java"))
             .findFirst()
             .orElseThrow()
             .pid();
-    return new ProcessStats(pid, context.time());
+    return new ProcessStats(instancePid, context.time());
   }
 
   void stop() {

@@ -19,7 +19,7 @@ import org.failoverdashboard.launcher.ShutdownHook;
 
 /** {@code ./failover bench live}: measures the way from a probe to a browser. */
 public final class LiveBench {
-  private static final String OPTIONS =
+  private static final String OPTION_NAMES =
       "part servers regions sessions many seconds settle runs warm-up checkout";
 
   /** For the two instances on one machine; each watches every node over connections of its own. */
@@ -62,7 +62,7 @@ public final class LiveBench {
 
   /** Runs what the command line asks for. */
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments options = CliArguments.parse(arguments, Set.of(OPTIONS.split(" ", -1)));
+    CliArguments options = CliArguments.parse(arguments, Set.of(OPTION_NAMES.split(" ", -1)));
     Settings settings =
         new Settings(
             Part.parseList(options.option("part", Part.allLabels())),
@@ -76,19 +76,19 @@ public final class LiveBench {
             options.seconds("warm-up", 150),
             LauncherProcess.checkout(
                 options.option("checkout", commandContext.repository().toString())));
-    new LiveBench(settings, commandContext).measure();
+    new LiveBench(settings, commandContext).runBenchmark();
   }
 
-  private void measure() {
-    Path directory = BenchSetup.directory(commandContext, "live", "A benchmark");
+  private void runBenchmark() {
+    Path benchDirectory = BenchSetup.directory(commandContext, "live", "A benchmark");
     List<Part> singleInstanceParts =
         settings.parts().stream().filter(part -> part != Part.TWO).toList();
     if (!singleInstanceParts.isEmpty()) {
-      measureParts(directory.resolve("one"), settings.regions(), singleInstanceParts);
+      measureParts(benchDirectory.resolve("one"), settings.regions(), singleInstanceParts);
     }
     if (settings.parts().contains(Part.TWO)) {
       measureParts(
-          directory.resolve("two"),
+          benchDirectory.resolve("two"),
           Math.min(TWO_INSTANCE_NODES, settings.regions()),
           List.of(Part.TWO));
     }
@@ -98,7 +98,7 @@ public final class LiveBench {
     }
   }
 
-  private void measureParts(Path directory, int nodeCount, List<Part> parts) {
+  private void measureParts(Path benchDirectory, int nodeCount, List<Part> parts) {
 
     CliConsole console = commandContext.console();
     CommandContext checkoutContext =
@@ -109,7 +109,7 @@ public final class LiveBench {
             "Starting Failover Dashboard and " + nodeCount + " regions with a node each",
             () ->
                 LoadTestEnvironment.start(
-                    directory,
+                    benchDirectory,
                     settings.servers(),
                     nodeCount,
                     PROBE_INTERVAL_MS,
@@ -128,7 +128,7 @@ public final class LiveBench {
   private void measurePart(Part part, LoadTestEnvironment environment) {
     CliConsole console = commandContext.console();
     try {
-      console.step("Measuring " + part.label(), () -> measure(part, environment));
+      console.step("Measuring " + part.label(), () -> runBenchmark(part, environment));
       console.print(measurements.formatTable(part));
     } catch (RuntimeException e) {
       failureCount++;
@@ -137,7 +137,7 @@ public final class LiveBench {
     ResultFile.write(commandContext, "live", measurements.result(settings.regions()));
   }
 
-  private void measure(Part part, LoadTestEnvironment environment) {
+  private void runBenchmark(Part part, LoadTestEnvironment environment) {
     switch (part) {
       case PROBES -> new ProbeBench(environment, settings, measurements).measure();
       case PUSH -> new PushBench(environment, settings, measurements).measure();
@@ -163,14 +163,14 @@ public final class LiveBench {
 
     /** Those named, with commas between, in the order of measuring. */
     static List<Part> parseList(String text) {
-      List<String> names = List.of(text.split(",", -1));
-      for (String name : names) {
-        if (Stream.of(values()).noneMatch(part -> part.label().equals(name))) {
+      List<String> partNames = List.of(text.split(",", -1));
+      for (String partName : partNames) {
+        if (Stream.of(values()).noneMatch(part -> part.label().equals(partName))) {
           throw new LauncherException(
-              "There is no part '" + name + "'; there are: " + allLabels() + ".");
+              "There is no part '" + partName + "'; there are: " + allLabels() + ".");
         }
       }
-      return Stream.of(values()).filter(part -> names.contains(part.label())).toList();
+      return Stream.of(values()).filter(part -> partNames.contains(part.label())).toList();
     }
 
     /** All words, with commas between. */

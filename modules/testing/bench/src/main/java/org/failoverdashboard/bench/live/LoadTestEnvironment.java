@@ -41,15 +41,15 @@ final class LoadTestEnvironment implements AutoCloseable {
   /** The directory of the first instance. */
   static final String FIRST_INSTANCE = "here";
 
-  private final Path directory;
+  private final Path benchDirectory;
   private final int nodeCount;
   private final CommandContext commandContext;
   private final NodeServers servers;
   private final List<DashboardServer> instances = new ArrayList<>();
 
   private LoadTestEnvironment(
-      Path directory, int nodeCount, NodeServers servers, CommandContext commandContext) {
-    this.directory = directory;
+      Path benchDirectory, int nodeCount, NodeServers servers, CommandContext commandContext) {
+    this.benchDirectory = benchDirectory;
     this.nodeCount = nodeCount;
     this.servers = servers;
     this.commandContext = commandContext;
@@ -57,15 +57,15 @@ final class LoadTestEnvironment implements AutoCloseable {
 
   /** Starts the servers and one instance, and waits until it has seen every node. */
   static LoadTestEnvironment start(
-      Path directory,
+      Path benchDirectory,
       ServerKind kind,
       int nodeCount,
       int probeIntervalMs,
       CommandContext commandContext) {
     NodeServers servers =
-        kind.servers(groupSizes(nodeCount, kind.count()), directory, commandContext.time());
+        kind.servers(groupSizes(nodeCount, kind.count()), benchDirectory, commandContext.time());
     LoadTestEnvironment environment =
-        new LoadTestEnvironment(directory, nodeCount, servers, commandContext);
+        new LoadTestEnvironment(benchDirectory, nodeCount, servers, commandContext);
     try {
       DashboardServer dashboardServer = environment.startInstance(FIRST_INSTANCE, Map.of());
       servers.start();
@@ -80,53 +80,53 @@ final class LoadTestEnvironment implements AutoCloseable {
   }
 
   private static List<Integer> groupSizes(int nodeCount, int servers) {
-    List<Integer> sizes = new ArrayList<>();
-    int left = nodeCount - SMALL_GROUP_SIZE;
+    List<Integer> groupSizes = new ArrayList<>();
+    int remainingNodes = nodeCount - SMALL_GROUP_SIZE;
     for (int i = 0; i < servers; i++) {
-      sizes.add(left / servers + (i < left % servers ? 1 : 0));
+      groupSizes.add(remainingNodes / servers + (i < remainingNodes % servers ? 1 : 0));
     }
-    sizes.add(SMALL_GROUP_SIZE);
-    return sizes;
+    groupSizes.add(SMALL_GROUP_SIZE);
+    return groupSizes;
   }
 
   /** Starts another instance at the same control database and Redis. */
   DashboardServer startSecondInstance() {
-    PostgresServer database = firstInstance().database();
+    PostgresServer controlDatabase = firstInstance().database();
     RedisServer redis = firstInstance().redis();
-    if (database == null || redis == null) {
+    if (controlDatabase == null || redis == null) {
       throw new IllegalStateException("the first instance has servers of its own");
     }
-    InstallationSecrets secrets = InstallationSecrets.in(directory.resolve(FIRST_INSTANCE));
+    InstallationSecrets secrets = InstallationSecrets.in(benchDirectory.resolve(FIRST_INSTANCE));
     Map<String, String> sharedVariables = new HashMap<>();
     sharedVariables.put("FAILOVER_OBSERVER", "there");
     sharedVariables.put("FAILOVER_ADMIN_PASSWORD", secrets.adminPassword());
     sharedVariables.put("FAILOVER_SECRET_KEY", secrets.secretKey());
     sharedVariables.put("FAILOVER_DB_HOST", "127.0.0.1");
-    sharedVariables.put("FAILOVER_DB_PORT", Integer.toString(database.port()));
+    sharedVariables.put("FAILOVER_DB_PORT", Integer.toString(controlDatabase.port()));
     sharedVariables.put("FAILOVER_DB_NAME", "failover");
     sharedVariables.put("FAILOVER_DB_USER", "failover");
     sharedVariables.put("FAILOVER_DB_PASSWORD", secrets.passwordOf("failover"));
     sharedVariables.put("FAILOVER_REDIS_URL", redis.url());
-    DashboardServer second = startInstance("there", sharedVariables);
-    second.awaitReady();
-    awaitHealthy(second);
-    return second;
+    DashboardServer secondInstance = startInstance("there", sharedVariables);
+    secondInstance.awaitReady();
+    awaitHealthy(secondInstance);
+    return secondInstance;
   }
 
   /** It comes up in the background. */
   private DashboardServer startInstance(String name, Map<String, String> variables) {
-    Map<String, String> unlimitedVariables = new HashMap<>(variables);
+    Map<String, String> variablesWithoutLimits = new HashMap<>(variables);
     // What is asked here by one person would be too much for one.
-    unlimitedVariables.put("FAILOVER_LIMITS_REQUESTS_PER_SECOND", "0");
-    unlimitedVariables.put("FAILOVER_LIMITS_WEBSOCKETS_PER_PERSON", "0");
+    variablesWithoutLimits.put("FAILOVER_LIMITS_REQUESTS_PER_SECOND", "0");
+    variablesWithoutLimits.put("FAILOVER_LIMITS_WEBSOCKETS_PER_PERSON", "0");
     // As at every start after the first with so many servers.
-    unlimitedVariables.put(
+    variablesWithoutLimits.put(
         LibertyServer.TUNING_VARIABLE,
         commandContext.variables().getOrDefault(LibertyServer.TUNING_VARIABLE, "large"));
     DashboardServer dashboardServer =
         DashboardServer.start(
             DashboardServerSettings.onFreePorts(
-                commandContext.repository(), directory.resolve(name), unlimitedVariables),
+                commandContext.repository(), benchDirectory.resolve(name), variablesWithoutLimits),
             commandContext.time());
     instances.add(dashboardServer);
     return dashboardServer;
@@ -151,11 +151,11 @@ final class LoadTestEnvironment implements AutoCloseable {
     BooleanSupplier allHealthy =
         () -> healthyCount.updateAndGet(_ -> countHealthy(client)) >= nodeCount;
     if (!commandContext.await(HEALTHY_TIMEOUT, Duration.ofMillis(500), allHealthy)) {
-      String message = "Only " + healthyCount + " of " + nodeCount + " clusters are healthy";
+      String errorMessage = "Only " + healthyCount + " of " + nodeCount + " clusters are healthy";
       if (healthyCount.get() < nodeCount * MIN_HEALTHY_RATIO) {
-        throw new LauncherException(message + " within 3 min.");
+        throw new LauncherException(errorMessage + " within 3 min.");
       }
-      commandContext.console().print(message + ".");
+      commandContext.console().print(errorMessage + ".");
     }
   }
 

@@ -19,11 +19,11 @@ import org.failoverdashboard.launcher.LauncherException;
 
 /** Scrapes the Prometheus metrics of Failover Dashboard. */
 final class MetricsScraper {
-  private final URI address;
+  private final URI metricsUri;
   private final String authorization;
 
-  private MetricsScraper(URI address, String authorization) {
-    this.address = address;
+  private MetricsScraper(URI metricsUri, String authorization) {
+    this.metricsUri = metricsUri;
     this.authorization = authorization;
   }
 
@@ -49,16 +49,16 @@ final class MetricsScraper {
     try (BoundedHttpClient http = BoundedHttpClient.create(trustAllContext(), null)) {
       HttpResponse<String> response =
           http.send(
-              HttpRequest.newBuilder(address)
+              HttpRequest.newBuilder(metricsUri)
                   .timeout(Duration.ofMinutes(1))
                   .header("Authorization", authorization)
                   .build());
       if (response.statusCode() != 200) {
-        throw new LauncherException(address + " returned " + response.statusCode());
+        throw new LauncherException(metricsUri + " returned " + response.statusCode());
       }
       return response.body();
     } catch (IOException | GeneralSecurityException e) {
-      throw new LauncherException("Cannot read " + address + ": " + e, e);
+      throw new LauncherException("Cannot read " + metricsUri + ": " + e, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LauncherException("Interrupted while reading metrics", e);

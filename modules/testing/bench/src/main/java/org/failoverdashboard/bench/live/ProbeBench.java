@@ -20,10 +20,10 @@ record ProbeBench(
     measureInterval(DEFAULT_INTERVAL_MS, settings.length());
     measurements.recordValue("probes", "instance memory", processStats.residentMb(), "MB");
     measurements.recordValue("probes", "live heap", processStats.liveHeapKb() / 1_024.0, "MB");
-    for (int interval : INTERVALS_MS) {
-      environment.importInventory(interval);
+    for (int intervalMs : INTERVALS_MS) {
+      environment.importInventory(intervalMs);
       environment.commandContext().pause(SETTLE_TIME);
-      measureInterval(interval, RUN_DURATION);
+      measureInterval(intervalMs, RUN_DURATION);
     }
     environment.importInventory(DEFAULT_INTERVAL_MS);
     environment.commandContext().pause(SETTLE_TIME);
@@ -33,13 +33,13 @@ record ProbeBench(
     ProcessStats processStats = environment.processStats();
     String label = "of " + environment.nodeCount() * 1_000 / intervalMs + " probes a second";
     MetricsScraper metricsScraper = MetricsScraper.of(environment.firstInstance());
-    double before = metricsScraper.metricSum("failover_probe_seconds_count");
+    double probesBefore = metricsScraper.metricSum("failover_probe_seconds_count");
     ProcessStats.Moment start = processStats.snapshot();
     environment.commandContext().pause(length);
     double seconds = (environment.commandContext().time().nanoTime() - start.atNanos()) / 1e9;
     double cpuPercent = processStats.cpuSince(start);
     double probeRate =
-        (metricsScraper.metricSum("failover_probe_seconds_count") - before) / seconds;
+        (metricsScraper.metricSum("failover_probe_seconds_count") - probesBefore) / seconds;
     measurements.recordValue("probes", label + " answered", probeRate, "/s");
     measurements.recordValue("probes", label + ", instance CPU usage", cpuPercent, "%");
   }

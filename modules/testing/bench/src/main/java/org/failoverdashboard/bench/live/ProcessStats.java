@@ -23,17 +23,17 @@ record ProcessStats(long pid, Time time) {
   record Moment(double cpuSeconds, long atNanos) {}
 
   Moment snapshot() {
-    String stat = readProcFile("stat");
-    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-    double ticks = Double.parseDouble(fields[11]) + Double.parseDouble(fields[12]);
-    return new Moment(ticks / TICKS_PER_SECOND, time.nanoTime());
+    String statLine = readProcFile("stat");
+    String[] statFields = statLine.substring(statLine.lastIndexOf(')') + 2).split(" ", -1);
+    double cpuTicks = Double.parseDouble(statFields[11]) + Double.parseDouble(statFields[12]);
+    return new Moment(cpuTicks / TICKS_PER_SECOND, time.nanoTime());
   }
 
   /** How many percent of one core it took since that moment. */
   double cpuSince(Moment before) {
     Moment now = snapshot();
-    double seconds = Duration.ofNanos(now.atNanos() - before.atNanos()).toNanos() / 1e9;
-    return 100 * (now.cpuSeconds() - before.cpuSeconds()) / seconds;
+    double elapsedSeconds = Duration.ofNanos(now.atNanos() - before.atNanos()).toNanos() / 1e9;
+    return 100 * (now.cpuSeconds() - before.cpuSeconds()) / elapsedSeconds;
   }
 
   /** Memory that it holds, in MB. */

@@ -38,11 +38,11 @@ record PushBench(
   /** Ten thousand browsers, ten changes a second. */
   void measureManySessions() {
     ProcessStats processStats = environment.processStats();
-    long before = processStats.liveHeapKb();
+    long heapKbBefore = processStats.liveHeapKb();
     try (SimulatedBrowsers browsers = environment.browsers(environment.firstInstance())) {
       browsers.open(settings.many());
       environment.commandContext().pause(MANY_WARM_UP);
-      double kbPerSession = (processStats.liveHeapKb() - before) / (double) settings.many();
+      double kbPerSession = (processStats.liveHeapKb() - heapKbBefore) / (double) settings.many();
       measurements.recordWithLimit(
           "many", "heap per session", kbPerSession, "KB", MAX_KB_PER_SESSION);
       try (ReadOnlyToggler toggler = environment.startInfrequentChanges()) {
@@ -55,9 +55,9 @@ record PushBench(
   private void measureRun(SimulatedBrowsers browsers, int sessions, String section, double p99Ms) {
     ProcessStats processStats = environment.processStats();
     browsers.restart();
-    ProcessStats.Moment start = processStats.snapshot();
+    ProcessStats.Moment startSnapshot = processStats.snapshot();
     environment.commandContext().pause(settings.length());
-    double cpuPercent = processStats.cpuSince(start);
+    double cpuPercent = processStats.cpuSince(startSnapshot);
     FrameCounts counts = browsers.restart();
     double seconds = settings.length().toMillis() / 1_000.0;
     measurements.recordValue(section, "sessions", sessions, "");

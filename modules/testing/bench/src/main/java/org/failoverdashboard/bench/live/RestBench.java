@@ -9,8 +9,8 @@ import org.failoverdashboard.bench.Histogram;
 final class RestBench {
   private static final double LIST_P95_TARGET_MS = 20;
   private static final double ITEM_P95_TARGET_MS = 5;
-  private static final int LIST_PER_SECOND = 10;
-  private static final int ITEM_PER_SECOND = 500;
+  private static final int LIST_REQUESTS_PER_SECOND = 10;
+  private static final int ITEM_REQUESTS_PER_SECOND = 500;
 
   /**
    * What answers requests is compiled once it has answered some thousands. Until then it takes so
@@ -32,11 +32,11 @@ final class RestBench {
       itemPaths.add("/api/v1/regions/" + InventoryDocument.regionCode(i));
     }
     load.run(itemPaths, WARM_UP_PER_SECOND, WARM_UP);
-    load.run(itemPaths, ITEM_PER_SECOND, WARM_UP);
-    load.run(listPaths, LIST_PER_SECOND, WARM_UP);
-    Histogram listLatency = load.run(listPaths, LIST_PER_SECOND, RUN_DURATION);
+    load.run(itemPaths, ITEM_REQUESTS_PER_SECOND, WARM_UP);
+    load.run(listPaths, LIST_REQUESTS_PER_SECOND, WARM_UP);
+    Histogram listLatency = load.run(listPaths, LIST_REQUESTS_PER_SECOND, RUN_DURATION);
     measurements.recordPercentiles("rest", "all regions", listLatency, 0.95, LIST_P95_TARGET_MS);
-    Histogram itemLatency = load.run(itemPaths, ITEM_PER_SECOND, RUN_DURATION);
+    Histogram itemLatency = load.run(itemPaths, ITEM_REQUESTS_PER_SECOND, RUN_DURATION);
     measurements.recordPercentiles(
         "rest", "one region, at 500 a second", itemLatency, 0.95, ITEM_P95_TARGET_MS);
     measurements.expectZero("rest", "requests not answered with 200", load.failureCount());

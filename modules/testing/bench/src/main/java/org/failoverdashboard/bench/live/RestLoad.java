@@ -56,14 +56,14 @@ final class RestLoad {
             length.toSeconds() * perSecond,
             commandContext.time().nanoTime() + START_DELAY_NANOS,
             new AtomicLong());
-    Histogram total = new Histogram();
-    try (ExecutorService threads = Executors.newFixedThreadPool(CONNECTION_COUNT)) {
-      Stream.generate(() -> CompletableFuture.supplyAsync(() -> sendRequests(plan), threads))
+    Histogram totalLatency = new Histogram();
+    try (ExecutorService executor = Executors.newFixedThreadPool(CONNECTION_COUNT)) {
+      Stream.generate(() -> CompletableFuture.supplyAsync(() -> sendRequests(plan), executor))
           .limit(CONNECTION_COUNT)
           .toList()
-          .forEach(future -> total.add(future.join()));
+          .forEach(future -> totalLatency.add(future.join()));
     }
-    return total;
+    return totalLatency;
   }
 
   /**
@@ -97,10 +97,10 @@ final class RestLoad {
   }
 
   private void sleepUntil(long dueNanos) {
-    for (long remaining = dueNanos - commandContext.time().nanoTime();
-        remaining > 0;
-        remaining = dueNanos - commandContext.time().nanoTime()) {
-      LockSupport.parkNanos(remaining);
+    for (long remainingNanos = dueNanos - commandContext.time().nanoTime();
+        remainingNanos > 0;
+        remainingNanos = dueNanos - commandContext.time().nanoTime()) {
+      LockSupport.parkNanos(remainingNanos);
     }
   }
 
@@ -112,9 +112,9 @@ final class RestLoad {
       request.setRequestProperty("Accept", "application/json");
       request.setConnectTimeout(TIMEOUT_MS);
       request.setReadTimeout(TIMEOUT_MS);
-      boolean failed = request.getResponseCode() >= HttpURLConnection.HTTP_BAD_REQUEST;
+      boolean requestFailed = request.getResponseCode() >= HttpURLConnection.HTTP_BAD_REQUEST;
       // Read to its end, whatever it says: else the connection cannot be used again.
-      try (InputStream body = failed ? request.getErrorStream() : request.getInputStream()) {
+      try (InputStream body = requestFailed ? request.getErrorStream() : request.getInputStream()) {
         if (body != null) {
           body.readAllBytes();
         }

@@ -58,14 +58,14 @@ final class SlowSenders implements AutoCloseable {
     long pauseNanos = interval.toNanos() / channels.size();
     try {
       while (true) {
-        int closed = 0;
+        int closedChannels = 0;
         for (SocketChannel channel : channels) {
           if (stopSignal.await(pauseNanos, TimeUnit.NANOSECONDS)) {
             return;
           }
-          closed += trySendByte(channel) ? 0 : 1;
+          closedChannels += trySendByte(channel) ? 0 : 1;
         }
-        closedCount = closed;
+        closedCount = closedChannels;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -80,7 +80,7 @@ final class SlowSenders implements AutoCloseable {
         return true;
       }
       channel.close();
-    } catch (IOException reset) {
+    } catch (IOException connectionReset) {
       return false;
     }
     return false;

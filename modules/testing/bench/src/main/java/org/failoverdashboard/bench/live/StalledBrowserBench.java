@@ -15,7 +15,7 @@ import org.failoverdashboard.bench.servers.ReadOnlyToggler;
 /** Measures push delivery while some browsers stop reading. */
 record StalledBrowserBench(
     LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
-  private static final int PAUSED_BROWSERS = 20;
+  private static final int PAUSED_BROWSER_COUNT = 20;
   private static final double P99_TARGET_MS = 40;
 
   /**
@@ -31,11 +31,11 @@ record StalledBrowserBench(
 
   /** What one browser knows of the clusters: the state of each, by its id. */
   private static final class BrowserState {
-    private final Map<String, String> states = new ConcurrentHashMap<>();
-    private final AtomicInteger messages = new AtomicInteger();
+    private final Map<String, String> statesByCluster = new ConcurrentHashMap<>();
+    private final AtomicInteger messageCount = new AtomicInteger();
 
     void onPush(ReceivedPush push) {
-      messages.incrementAndGet();
+      messageCount.incrementAndGet();
       if (push.type().equals("snapshot") || push.type().equals("part")) {
         push.body().path("clusters").forEach(this::recordState);
       } else if (push.type().equals("cluster")) {
@@ -44,11 +44,11 @@ record StalledBrowserBench(
     }
 
     private void recordState(JsonNode cluster) {
-      String state =
+      String clusterState =
           cluster.path("diagnosis").path("kind").asText()
               + cluster.path("term")
               + cluster.path("nodes").path(0).path("state").asText();
-      states.put(cluster.path("id").asText(), state);
+      statesByCluster.put(cluster.path("id").asText(), clusterState);
     }
   }
 
@@ -59,13 +59,13 @@ record StalledBrowserBench(
       browsers.openOne((push, atMicros) -> reference.onPush(push), 0);
       List<BrowserState> pausedBrowsers = new ArrayList<>();
       List<SimulatedBrowsers.Member> members = new ArrayList<>();
-      for (int i = 0; i < PAUSED_BROWSERS; i++) {
+      for (int i = 0; i < PAUSED_BROWSER_COUNT; i++) {
         BrowserState browser = new BrowserState();
         pausedBrowsers.add(browser);
         members.add(
             browsers.openOne((push, atMicros) -> browser.onPush(push), RECEIVE_BUFFER_BYTES));
       }
-      browsers.open(settings.sessions() - PAUSED_BROWSERS - 1);
+      browsers.open(settings.sessions() - PAUSED_BROWSER_COUNT - 1);
       try (ReadOnlyToggler toggler = environment.startFrequentChanges()) {
         environment.commandContext().pause(WARM_UP);
         double baselineP99 = countFrames(browsers).latency.ms(0.99);
@@ -88,7 +88,7 @@ record StalledBrowserBench(
           (countMessages(pausedBrowsers) - messagesBefore) / (double) pausedBrowsers.size(),
           "");
       measurements.recordValue(
-          "paused", "messages meanwhile received by another", reference.messages.get(), "");
+          "paused", "messages meanwhile received by another", reference.messageCount.get(), "");
       measurements.expectZero("paused", "paused sessions closed by the server", browsers.closed());
       measurements.expectZero(
           "paused",
@@ -104,12 +104,12 @@ record StalledBrowserBench(
   }
 
   private static int countMessages(List<BrowserState> pausedBrowsers) {
-    return pausedBrowsers.stream().mapToInt(browser -> browser.messages.get()).sum();
+    return pausedBrowsers.stream().mapToInt(browser -> browser.messageCount.get()).sum();
   }
 
   private static long countOutOfSync(List<BrowserState> pausedBrowsers, BrowserState reference) {
     return pausedBrowsers.stream()
-        .filter(browser -> !browser.states.equals(reference.states))
+        .filter(browser -> !browser.statesByCluster.equals(reference.statesByCluster))
         .count();
   }
 }

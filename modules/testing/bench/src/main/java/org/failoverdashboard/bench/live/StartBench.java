@@ -26,7 +26,7 @@ import org.failoverdashboard.launcher.StateDirectory;
  * bench start}.
  */
 public final class StartBench {
-  private static final String SECTION = "start";
+  private static final String REPORT_SECTION = "start";
   private static final int CLUSTER_COUNT = 10;
   private static final String[] REGIONS = {"eu-central-1", "eu-west-1", "us-east-1"};
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -35,7 +35,7 @@ public final class StartBench {
   private static final double MAX_RESIDENT_MB = 500;
   private static final double MAX_IDLE_CPU_PERCENT = 5;
 
-  private final Path command;
+  private final Path executable;
   private final CommandContext commandContext;
   private final Path directory;
   private final int port = PortAllocator.shared().next();
@@ -44,8 +44,8 @@ public final class StartBench {
       DashboardClient.of(URI.create("http://127.0.0.1:" + port), password);
   private final List<LabCluster> clusters = new ArrayList<>();
 
-  private StartBench(Path command, CommandContext commandContext) {
-    this.command = command;
+  private StartBench(Path executable, CommandContext commandContext) {
+    this.executable = executable;
     this.commandContext = commandContext;
     this.directory = StateDirectory.of(commandContext.repository(), "bench-start");
   }
@@ -57,44 +57,44 @@ public final class StartBench {
             arguments,
             Set.of("release", "settle", "seconds"),
             "Usage: ./failover bench start [--release DIR] [--settle SECONDS] [--seconds N].");
-    String release = options.option("release", "");
-    Path command =
-        release.isEmpty()
+    String releasePath = options.option("release", "");
+    Path executable =
+        releasePath.isEmpty()
             ? commandContext.repository().resolve("failover")
-            : Path.of(release, "bin", "failover").toAbsolutePath();
-    if (!Files.isExecutable(command)) {
+            : Path.of(releasePath, "bin", "failover").toAbsolutePath();
+    if (!Files.isExecutable(executable)) {
       throw new LauncherException(
           "There is no %s: --release names the directory of an unpacked archive."
-              .formatted(command));
+              .formatted(executable));
     }
-    new StartBench(command, commandContext)
-        .measure(options.seconds("settle", 120), options.seconds("seconds", 60));
+    new StartBench(executable, commandContext)
+        .runBenchmark(options.seconds("settle", 120), options.seconds("seconds", 60));
   }
 
-  private void measure(Duration settleTime, Duration length) {
+  private void runBenchmark(Duration settleTime, Duration length) {
     StateDirectory.lockAndClear(directory, "The startup benchmark");
     CliConsole console = commandContext.console();
     Measurements measurements = new Measurements();
     ShutdownHook.register("end-servers", () -> clusters.forEach(LabCluster::close));
 
-    Started first = console.stepWithResult("Starting for the first time", this::start);
-    measurements.recordValue(SECTION, "ready after the first start", first.seconds(), "s");
+    Started first = console.stepWithResult("Starting for the first time", this::startAndMeasure);
+    measurements.recordValue(REPORT_SECTION, "ready after the first start", first.seconds(), "s");
     console.step("Starting %d clusters".formatted(CLUSTER_COUNT), this::addClusters);
     first.launcher().stop();
 
-    Started restart = console.stepWithResult("Starting again", this::start);
-    measurements.recordValue(SECTION, "ready after another start", restart.seconds(), "s");
+    Started restart = console.stepWithResult("Starting again", this::startAndMeasure);
+    measurements.recordValue(REPORT_SECTION, "ready after another start", restart.seconds(), "s");
     awaitHealthy();
     ProcessStats processStats = restart.launcher().instanceStats();
     console.step("Warming up", () -> commandContext.pause(settleTime));
-    ProcessStats.Moment before = processStats.snapshot();
+    ProcessStats.Moment startSnapshot = processStats.snapshot();
     console.step("Measuring", () -> commandContext.pause(length));
     measurements.recordWithLimit(
-        SECTION, "memory, resident", processStats.residentMb(), "MB", MAX_RESIDENT_MB);
+        REPORT_SECTION, "memory, resident", processStats.residentMb(), "MB", MAX_RESIDENT_MB);
     measurements.recordWithLimit(
-        SECTION,
+        REPORT_SECTION,
         "CPU usage, of one core",
-        processStats.cpuSince(before),
+        processStats.cpuSince(startSnapshot),
         "%",
         MAX_IDLE_CPU_PERCENT);
     restart.launcher().stop();
@@ -107,11 +107,11 @@ public final class StartBench {
    */
   private record Started(LauncherProcess launcher, double seconds) {}
 
-  private Started start() {
+  private Started startAndMeasure() {
     long startNanos = commandContext.time().nanoTime();
     LauncherProcess launcher =
         LauncherProcess.start(
-            List.of(command.toString(), "start", "--data", directory.resolve("data").toString()),
+            List.of(executable.toString(), "start", "--data", directory.resolve("data").toString()),
             Map.of(
                 "FAILOVER_ADMIN_PASSWORD", password, "FAILOVER_HTTP_PORT", Integer.toString(port)),
             directory.resolve("start.log"),
@@ -121,8 +121,8 @@ public final class StartBench {
   }
 
   private void addClusters() {
-    for (int number = 1; number <= CLUSTER_COUNT; number++) {
-      String name = "c%02d".formatted(number);
+    for (int clusterNumber = 1; clusterNumber <= CLUSTER_COUNT; clusterNumber++) {
+      String name = "c%02d".formatted(clusterNumber);
       LabSpec spec = LabSpec.synchronous(name, directory.resolve(name), REGIONS).withoutProxies();
       clusters.add(LabCluster.start(spec, commandContext.time()));
     }

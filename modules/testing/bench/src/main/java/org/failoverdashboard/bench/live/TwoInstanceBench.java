@@ -36,10 +36,10 @@ final class TwoInstanceBench {
   static void measure(
       LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
     TwoInstanceBench bench = new TwoInstanceBench();
-    DashboardServer second = environment.startSecondInstance();
+    DashboardServer secondInstance = environment.startSecondInstance();
     environment.commandContext().pause(settings.settle());
     try (SimulatedBrowsers firstBrowsers = environment.browsers(environment.firstInstance());
-        SimulatedBrowsers secondBrowsers = environment.browsers(second)) {
+        SimulatedBrowsers secondBrowsers = environment.browsers(secondInstance)) {
       firstBrowsers.openOne((push, atMicros) -> bench.recordCommit(push), 0);
       secondBrowsers.openOne(bench::recordPeerView, 0);
       try (ReadOnlyToggler toggler = environment.startInfrequentChanges()) {
@@ -49,7 +49,7 @@ final class TwoInstanceBench {
         bench.measuring = false;
       }
     }
-    bench.report(measurements, settings.length());
+    bench.reportLatency(measurements, settings.length());
   }
 
   /** The first instance tells its own browser of a cluster, with the moment of the commit. */
@@ -72,9 +72,9 @@ final class TwoInstanceBench {
     }
   }
 
-  private void report(Measurements measurements, Duration length) {
+  private void reportLatency(Measurements measurements, Duration length) {
     Histogram latency = new Histogram();
-    long unmatched = 0;
+    long unmatchedCount = 0;
     for (Delivery delivery : deliveries) {
       OptionalLong commitTime =
           commitTimes.getOrDefault(delivery.what(), List.of()).stream()
@@ -85,14 +85,14 @@ final class TwoInstanceBench {
           && delivery.atMicros() - commitTime.getAsLong() < MAX_LATENCY_MICROS) {
         latency.record(delivery.atMicros() - commitTime.getAsLong());
       } else {
-        unmatched++;
+        unmatchedCount++;
       }
     }
     measurements.recordValue(
         "two", "changes a second", latency.total() / (double) length.toSeconds(), "");
     measurements.recordPercentiles(
         "two", "committed in one, received through the other", latency, 0.99, P99_TARGET_MS);
-    measurements.expectZero("two", "peer changes without a matching commit", unmatched);
+    measurements.expectZero("two", "peer changes without a matching commit", unmatchedCount);
   }
 
   private static String changeKey(JsonNode cluster, JsonNode diagnosis) {

@@ -35,7 +35,7 @@ final class BarePromotion {
       deployment.await(
           "the standbys to stream", () -> clients.primaryRegion() != 0 && clients.hasTwoStandbys());
       deployment.await("a half-full WAL segment", clients::fillHalfOfSegment);
-      String upstream = Sql.one(follower, "show primary_conninfo", row -> row.getString(1));
+      String primaryConninfo = Sql.one(follower, "show primary_conninfo", row -> row.getString(1));
       // The follower stops first, so that it cannot be ahead of the candidate.
       AlterSystem.writeAndReload(follower, "primary_conninfo", "");
       context.pause(Duration.ofMillis(500));
@@ -47,7 +47,7 @@ final class BarePromotion {
       AlterSystem.writeAndReload(
           follower,
           "primary_conninfo",
-          upstream.replace(
+          primaryConninfo.replace(
               ReferenceDeployment.host(region), ReferenceDeployment.host(survivors.getFirst())));
       deployment.await(
           "a commit after the bare promotion",

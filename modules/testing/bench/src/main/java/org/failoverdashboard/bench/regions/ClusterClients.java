@@ -29,7 +29,7 @@ final class ClusterClients implements AutoCloseable {
 
   private final int cluster;
   private final CommandContext context;
-  private final AtomicLong ids = new AtomicLong();
+  private final AtomicLong lastRowId = new AtomicLong();
   private final ConcurrentLinkedDeque<Commit> commits = new ConcurrentLinkedDeque<>();
   private volatile boolean closed;
 
@@ -40,7 +40,7 @@ final class ClusterClients implements AutoCloseable {
 
   void start() {
     ReferenceDeployment.REGIONS.forEach(
-        region -> Thread.ofPlatform().daemon().start(() -> write(region)));
+        region -> Thread.ofPlatform().daemon().start(() -> writeContinuously(region)));
   }
 
   int clusterNumber() {
@@ -113,11 +113,11 @@ final class ClusterClients implements AutoCloseable {
 
   /** Counts the commits that were sent to a node after its successor had acknowledged one. */
   static long secondWriterCommits(List<Commit> commits) {
-    Map<Integer, Commit> firstByTimeline = new HashMap<>();
-    commits.forEach(commit -> firstByTimeline.putIfAbsent(commit.timeline(), commit));
+    Map<Integer, Commit> firstCommitByTimeline = new HashMap<>();
+    commits.forEach(commit -> firstCommitByTimeline.putIfAbsent(commit.timeline(), commit));
     return commits.stream()
         .filter(commit ->
-            firstByTimeline.values().stream()
+            firstCommitByTimeline.values().stream()
                 .anyMatch(first ->
                     first.region() != commit.region()
                         && first.timeline() >= commit.timeline()
@@ -125,20 +125,20 @@ final class ClusterClients implements AutoCloseable {
         .count();
   }
 
-  private void write(int region) {
+  private void writeContinuously(int region) {
     while (!closed) {
       try (Connection connection = connect(region, "client")) {
         while (!closed) {
           if (!Sql.one(connection, "show transaction_read_only", row -> row.getBoolean(1))) {
-            long id = ids.incrementAndGet();
+            long rowId = lastRowId.incrementAndGet();
             long sentNanos = context.time().nanoTime();
             int timeline =
                 Sql.one(
                     connection,
                     "insert into bench values (%d) returning left(pg_walfile_name(pg_current_wal_lsn()), 8)"
-                        .formatted(id),
+                        .formatted(rowId),
                     row -> Integer.parseInt(row.getString(1), 16));
-            commits.add(new Commit(id, region, timeline, sentNanos, context.time().nanoTime()));
+            commits.add(new Commit(rowId, region, timeline, sentNanos, context.time().nanoTime()));
           }
           context.pause(WRITE_INTERVAL);
         }

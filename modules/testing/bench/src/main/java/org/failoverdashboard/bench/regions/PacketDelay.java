@@ -42,30 +42,30 @@ public final class PacketDelay {
     long call(int descriptor, MemorySegment buffer, long length);
   }
 
-  private static final FunctionDescriptor TRANSFER =
+  private static final FunctionDescriptor READ_WRITE_SIGNATURE =
       FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
 
-  private final Transfer read = bindFunction(Transfer.class, "read", TRANSFER);
-  private final Transfer write = bindFunction(Transfer.class, "write", TRANSFER);
+  private final Transfer nativeRead = bindFunction(Transfer.class, "read", READ_WRITE_SIGNATURE);
+  private final Transfer nativeWrite = bindFunction(Transfer.class, "write", READ_WRITE_SIGNATURE);
   private final Arena arena = Arena.ofAuto();
-  private final MemorySegment outgoing = arena.allocate(MTU);
+  private final MemorySegment sendBuffer = arena.allocate(MTU);
   private final ScheduledExecutorService sender =
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
   private final List<Integer> roundTripMillis;
-  private final int device;
+  private final int tunFd;
 
   private PacketDelay(List<Integer> roundTripMillis) {
     this.roundTripMillis = roundTripMillis;
-    device =
+    tunFd =
         bindFunction(Open.class, "open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT))
             .call(arena.allocateFrom("/dev/net/tun"), O_RDWR);
     // struct ifreq: a name of 16 bytes, then the flags.
-    MemorySegment request = arena.allocate(40, 8);
-    request.setString(0, "delay");
-    request.set(JAVA_SHORT, 16, IFF_TUN_NO_PI);
+    MemorySegment ioctlRequest = arena.allocate(40, 8);
+    ioctlRequest.setString(0, "delay");
+    ioctlRequest.set(JAVA_SHORT, 16, IFF_TUN_NO_PI);
     if (bindFunction(
                 Ioctl.class, "ioctl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS))
-            .call(device, TUNSETIFF, request)
+            .call(tunFd, TUNSETIFF, ioctlRequest)
         != 0) {
       throw new LauncherException(
           "Cannot create a TUN device for the packet delay. Allow access to /dev/net/tun, or use --round-trips 0,0,0.");
@@ -81,26 +81,26 @@ public final class PacketDelay {
     Thread.ofPlatform()
         .daemon()
         .name("packet-delay")
-        .start(new PacketDelay(roundTripMillis)::receive);
+        .start(new PacketDelay(roundTripMillis)::receivePackets);
   }
 
-  private void receive() {
+  private void receivePackets() {
     MemorySegment incoming = arena.allocate(MTU);
     while (true) {
-      byte[] packet = incoming.asSlice(0, read.call(device, incoming, MTU)).toArray(JAVA_BYTE);
+      byte[] packet = incoming.asSlice(0, nativeRead.call(tunFd, incoming, MTU)).toArray(JAVA_BYTE);
       // Region N has the address 10.0.N.2. An IPv4 header has the source at byte 12 and the
       // destination at 16.
       int link = packet[14] + packet[18] - 3;
       if (packet[12] == 10 && packet[16] == 10 && link >= 0 && link < roundTripMillis.size()) {
         var _ =
             sender.schedule(
-                () -> send(packet), roundTripMillis.get(link) * 500L, TimeUnit.MICROSECONDS);
+                () -> sendPacket(packet), roundTripMillis.get(link) * 500L, TimeUnit.MICROSECONDS);
       }
     }
   }
 
-  private void send(byte[] packet) {
-    write.call(device, outgoing.copyFrom(MemorySegment.ofArray(packet)), packet.length);
+  private void sendPacket(byte[] packet) {
+    nativeWrite.call(tunFd, sendBuffer.copyFrom(MemorySegment.ofArray(packet)), packet.length);
   }
 
   private static <T> T bindFunction(Class<T> type, String name, FunctionDescriptor signature) {

@@ -40,8 +40,8 @@ final class ReferenceDeployment {
   private final CommandContext context;
   private final Path logDirectory;
   private final BoundedHttpClient http = BoundedHttpClient.create();
-  private final List<DashboardClient> instances = clients(9080);
-  private final List<DashboardClient> patroniClients = clients(8008);
+  private final List<DashboardClient> instances = createClients(9080);
+  private final List<DashboardClient> patroniClients = createClients(8008);
 
   ReferenceDeployment(CommandContext context) {
     this.context = context;
@@ -56,7 +56,7 @@ final class ReferenceDeployment {
     return "10.0." + region + ".2";
   }
 
-  private static List<DashboardClient> clients(int port) {
+  private static List<DashboardClient> createClients(int port) {
     return REGIONS.stream()
         .map(region ->
             DashboardClient.of(URI.create("http://" + host(region) + ":" + port), PASSWORD))
@@ -105,25 +105,25 @@ final class ReferenceDeployment {
 
   /** Whether the instance can use the control database and Redis. */
   boolean isReady(int region) {
-    return isOk(region, "/health/ready");
+    return respondsOk(region, "/health/ready");
   }
 
   boolean isStarted(int region) {
-    return isOk(region, "/health/started");
+    return respondsOk(region, "/health/started");
   }
 
   /** The regions to which an instance routes a cluster's writes. */
   List<Integer> routedRegions(int instance, int cluster) {
     return REGIONS.stream()
         .filter(node ->
-            isOk(
+            respondsOk(
                 instance,
                 "/lb/v1/clusters/cluster%d/nodes/region%d/primary".formatted(cluster, node)))
         .toList();
   }
 
   int leaderRegion() {
-    AtomicInteger leader = new AtomicInteger();
+    AtomicInteger leaderRegion = new AtomicInteger();
     await(
         "a leader instance",
         () -> {
@@ -132,10 +132,10 @@ final class ReferenceDeployment {
               .get("/api/v1/observers")
               .valueStream()
               .filter(instance -> instance.path("leads").asBoolean())
-              .forEach(instance -> leader.set(regionNumber(instance)));
-          return leader.get() != 0;
+              .forEach(instance -> leaderRegion.set(regionNumber(instance)));
+          return leaderRegion.get() != 0;
         });
-    return leader.get();
+    return leaderRegion.get();
   }
 
   boolean hasControlPrimary(int region) {
@@ -238,7 +238,7 @@ final class ReferenceDeployment {
   /** Waits for the condition. A failed request is retried, because services come and go. */
   void await(String description, BooleanSupplier condition) {
     AtomicReference<String> lastError = new AtomicReference<>("");
-    boolean satisfied =
+    boolean conditionMet =
         context.await(
             TIMEOUT,
             Duration.ofMillis(250),
@@ -250,7 +250,7 @@ final class ReferenceDeployment {
                 return false;
               }
             });
-    if (!satisfied) {
+    if (!conditionMet) {
       throw new LauncherException(
           "Timed out waiting for "
               + description
@@ -282,7 +282,7 @@ final class ReferenceDeployment {
     }
   }
 
-  private boolean isOk(int region, String path) {
+  private boolean respondsOk(int region, String path) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + host(region) + ":9080" + path))
             .version(HttpClient.Version.HTTP_1_1)

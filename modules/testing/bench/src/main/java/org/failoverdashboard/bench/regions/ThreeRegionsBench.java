@@ -53,7 +53,7 @@ public final class ThreeRegionsBench {
       double reconnectSeconds,
       double floorSeconds) {
     String summary(Duration unresponsiveTimeout) {
-      double target =
+      double targetSeconds =
           controlPrimary
               ? 45
               : unresponsiveTimeout.toMillis() / 1e3 + floorSeconds + (leader ? 2 : 1);
@@ -66,8 +66,8 @@ public final class ThreeRegionsBench {
           leader ? " + leader instance" : "",
           writableSeconds,
           floorSeconds,
-          target,
-          writableSeconds <= target ? "met" : "MISSED",
+          targetSeconds,
+          writableSeconds <= targetSeconds ? "met" : "MISSED",
           readySeconds,
           controlPrimary
               ? String.format(
@@ -126,13 +126,13 @@ public final class ThreeRegionsBench {
       bench.deployment.run("delay", 1);
     }
     try {
-      bench.measure(scenarios, profile);
+      bench.runScenarios(scenarios, profile);
     } finally {
       bench.clusters.forEach(ClusterClients::close);
     }
   }
 
-  private void measure(List<String> scenarios, String profile) {
+  private void runScenarios(List<String> scenarios, String profile) {
     context.console().print("Starting three regions. Logs are in target/bench/three-regions.");
     REGIONS.forEach(
         region -> baselineSeconds.put(region, BarePromotion.measure(region, deployment, context)));
@@ -170,13 +170,13 @@ public final class ThreeRegionsBench {
           context.pause(SETTLE_TIME);
           return deployment.hasControlPrimary(deployment.leaderRegion());
         });
-    int first = deployment.leaderRegion();
-    failRegion(scenario, first);
-    deployment.moveControlPrimary(first);
+    int firstRegion = deployment.leaderRegion();
+    failRegion(scenario, firstRegion);
+    deployment.moveControlPrimary(firstRegion);
     // The region without the leader goes first, so that both cases are measured.
-    int leader = deployment.leaderRegion();
-    otherRegions(first).stream()
-        .sorted(Comparator.comparing(region -> region == leader))
+    int leaderRegion = deployment.leaderRegion();
+    otherRegions(firstRegion).stream()
+        .sorted(Comparator.comparing(region -> region == leaderRegion))
         .forEach(region -> failRegion(scenario, region));
   }
 
@@ -208,7 +208,7 @@ public final class ThreeRegionsBench {
   /** Signals all services at once, as the shutdown of a host or pod does. */
   private void stopControlPrimary() {
     int region = REGIONS.stream().filter(deployment::hasControlPrimary).findFirst().orElseThrow();
-    long start = context.time().nanoTime();
+    long startNanos = context.time().nanoTime();
     deployment.run("stop-control-plane", region);
     deployment.await("a new control primary", () -> deployment.hasControlPrimaryOutside(region));
     context
@@ -218,7 +218,7 @@ public final class ThreeRegionsBench {
                 Locale.ROOT,
                 "stop    region%d: new control primary after %.1f s (target 5 s)",
                 region,
-                secondsSince(start)));
+                secondsSince(startNanos)));
     context.pause(SETTLE_TIME);
     deployment.run("start-control-plane", region);
     awaitRecovery();
@@ -247,32 +247,32 @@ public final class ThreeRegionsBench {
     ClusterClients affectedCluster = placeOnePrimaryIn(region);
     deployment.await("a half-full WAL segment", affectedCluster::fillHalfOfSegment);
     context.pause(SETTLE_TIME);
-    boolean controlPrimary = deployment.hasControlPrimary(region);
-    if (controlPrimary && distant) {
+    boolean hasControlPrimary = deployment.hasControlPrimary(region);
+    if (hasControlPrimary && distant) {
       deployment.await(
           "readiness to detect the control primary's region",
           () -> deployment.warnsOfSharedRegion(affectedCluster.clusterNumber()));
     }
-    boolean leader = deployment.leaderRegion() == region;
-    boolean down = scenario.equals("down");
+    boolean hasLeader = deployment.leaderRegion() == region;
+    boolean regionDown = scenario.equals("down");
     String startedAt = context.time().now().toString();
 
-    long start = context.time().nanoTime();
+    long startNanos = context.time().nanoTime();
     // A region that loses power sends no TCP resets, so it is isolated first.
     deployment.run("isolate", region);
     long isolatedNanos = context.time().nanoTime();
-    if (down) {
+    if (regionDown) {
       deployment.run("kill", region);
     }
     double controlSeconds = 0;
     double reconnectSeconds = 0;
-    if (controlPrimary) {
+    if (hasControlPrimary) {
       deployment.await("a new control primary", () -> deployment.hasControlPrimaryOutside(region));
-      controlSeconds = secondsSince(start);
+      controlSeconds = secondsSince(startNanos);
       deployment.await(
           "the instances to reconnect",
           () -> otherRegions(region).stream().allMatch(deployment::isReady));
-      reconnectSeconds = secondsSince(start) - controlSeconds;
+      reconnectSeconds = secondsSince(startNanos) - controlSeconds;
     }
     deployment.await(
         "every cluster to accept writes",
@@ -283,7 +283,7 @@ public final class ThreeRegionsBench {
     long writableNanos =
         clusters.stream()
             .flatMap(cluster -> cluster.firstCommitOutside(region, isolatedNanos).stream())
-            .mapToLong(commit -> commit.acknowledgedNanos() - start)
+            .mapToLong(commit -> commit.acknowledgedNanos() - startNanos)
             .max()
             .orElseThrow();
     deployment.await(
@@ -296,10 +296,10 @@ public final class ThreeRegionsBench {
             scenario,
             region,
             startedAt,
-            controlPrimary,
-            leader,
+            hasControlPrimary,
+            hasLeader,
             writableNanos / 1e9,
-            secondsSince(start),
+            secondsSince(startNanos),
             controlSeconds,
             reconnectSeconds,
             Objects.requireNonNull(baselineSeconds.get(region)));
@@ -307,7 +307,7 @@ public final class ThreeRegionsBench {
     context.console().print(round.summary(unresponsiveTimeout));
 
     deployment.run("reconnect", region);
-    if (down) {
+    if (regionDown) {
       List.of("start-control-plane", "start-nodes", "start-instance")
           .forEach(command -> deployment.run(command, region));
     }
@@ -368,11 +368,11 @@ public final class ThreeRegionsBench {
         () -> REGIONS.stream().allMatch(this::routesToPrimaries));
     for (ClusterClients cluster : clusters) {
       int lostRows = cluster.lostRows();
-      long second = ClusterClients.secondWriterCommits(cluster.commits());
-      if (lostRows > 0 || second > 0) {
+      long secondWriterCommits = ClusterClients.secondWriterCommits(cluster.commits());
+      if (lostRows > 0 || secondWriterCommits > 0) {
         throw new LauncherException(
             "cluster%d lost %d acknowledged rows, and a second writer acknowledged %d."
-                .formatted(cluster.clusterNumber(), lostRows, second));
+                .formatted(cluster.clusterNumber(), lostRows, secondWriterCommits));
       }
     }
   }

@@ -23,15 +23,15 @@ enum ColumnType {
   private static final Instant POSTGRES_EPOCH = Instant.parse("2000-01-01T00:00:00Z");
 
   private final int oid;
-  private final int bytes;
+  private final int sizeBytes;
 
   /**
    * @param oid in pg_type
-   * @param bytes of a value; -1 where they differ
+   * @param sizeBytes of a value; -1 where they differ
    */
-  ColumnType(int oid, int bytes) {
+  ColumnType(int oid, int sizeBytes) {
     this.oid = oid;
-    this.bytes = bytes;
+    this.sizeBytes = sizeBytes;
   }
 
   int oid() {
@@ -39,7 +39,7 @@ enum ColumnType {
   }
 
   int bytes() {
-    return bytes;
+    return sizeBytes;
   }
 
   void sendText(Object value, ByteBuffer to) {

@@ -12,19 +12,19 @@ final class FakePostgres implements NodeServers.Group {
   /** WAL of a transaction that holds one empty message, in bytes. */
   private static final int WAL_BYTES_PER_WRITE = 112;
 
-  private final int number;
-  private final int from;
-  private final int count;
+  private final int serverNumber;
+  private final int firstNodeIndex;
+  private final int nodeCount;
   private final int port;
   private final Time time;
   private final Instant startedAt;
-  private Lsn position = Lsn.parse("0/3000060");
+  private Lsn walPosition = Lsn.parse("0/3000060");
   private volatile boolean readOnly;
 
-  FakePostgres(int number, int from, int count, int port, Time time) {
-    this.number = number;
-    this.from = from;
-    this.count = count;
+  FakePostgres(int serverNumber, int firstNodeIndex, int nodeCount, int port, Time time) {
+    this.serverNumber = serverNumber;
+    this.firstNodeIndex = firstNodeIndex;
+    this.nodeCount = nodeCount;
     this.port = port;
     this.time = time;
     this.startedAt = time.now();
@@ -32,12 +32,12 @@ final class FakePostgres implements NodeServers.Group {
 
   @Override
   public int from() {
-    return from;
+    return firstNodeIndex;
   }
 
   @Override
   public int count() {
-    return count;
+    return nodeCount;
   }
 
   @Override
@@ -55,11 +55,11 @@ final class FakePostgres implements NodeServers.Group {
   }
 
   String name() {
-    return "server-" + number;
+    return "server-" + serverNumber;
   }
 
   String systemIdentifier() {
-    return Long.toString(7_500_000_000_000_000_000L + number);
+    return Long.toString(7_500_000_000_000_000_000L + serverNumber);
   }
 
   Instant startedAt() {
@@ -71,12 +71,12 @@ final class FakePostgres implements NodeServers.Group {
   }
 
   String position() {
-    return position.toString();
+    return walPosition.toString();
   }
 
   /** Returns where the write ended. */
   String write() {
-    position = new Lsn(position.bytes() + WAL_BYTES_PER_WRITE);
+    walPosition = new Lsn(walPosition.bytes() + WAL_BYTES_PER_WRITE);
     return position();
   }
 }

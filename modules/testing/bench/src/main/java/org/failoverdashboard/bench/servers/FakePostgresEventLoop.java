@@ -23,8 +23,8 @@ final class FakePostgresEventLoop implements AutoCloseable {
 
   private final Selector selector;
   private final ByteBuffer input = ByteBuffer.allocateDirect(BUFFER_SIZE);
-  private final ByteBuffer output = ByteBuffer.allocateDirect(BUFFER_SIZE);
-  private final ServerMessages messages = new ServerMessages(output);
+  private final ByteBuffer outputBuffer = ByteBuffer.allocateDirect(BUFFER_SIZE);
+  private final ServerMessages messages = new ServerMessages(outputBuffer);
   private final Thread thread = Thread.ofPlatform().daemon().name("stand-ins").unstarted(this::run);
   private volatile boolean stopped;
 
@@ -59,7 +59,7 @@ final class FakePostgresEventLoop implements AutoCloseable {
   private void run() {
     try {
       while (!stopped) {
-        selector.select(this::serve);
+        selector.select(this::handleReadyKey);
       }
       for (SelectionKey key : selector.keys()) {
         key.channel().close();
@@ -69,7 +69,7 @@ final class FakePostgresEventLoop implements AutoCloseable {
     }
   }
 
-  private void serve(SelectionKey key) {
+  private void handleReadyKey(SelectionKey key) {
     try {
       if (key.attachment() instanceof FakePostgres server) {
         accept((ServerSocketChannel) key.channel(), server);
@@ -103,12 +103,12 @@ final class FakePostgresEventLoop implements AutoCloseable {
     if (channel.read(input) <= 0) {
       return false;
     }
-    output.clear();
+    outputBuffer.clear();
     boolean keepOpen = client.session.processInput(input.flip());
     client.partialMessage = input.hasRemaining() ? new byte[input.remaining()] : NO_BYTES;
     input.get(client.partialMessage);
-    channel.write(output.flip());
-    return keepOpen && !output.hasRemaining();
+    channel.write(outputBuffer.flip());
+    return keepOpen && !outputBuffer.hasRemaining();
   }
 
   private static void closeConnection(SelectionKey key) {
@@ -166,15 +166,15 @@ final class FakePostgresEventLoop implements AutoCloseable {
         if (input.remaining() < typeBytes + Integer.BYTES) {
           return true;
         }
-        int length = input.getInt(input.position() + typeBytes);
-        int end = input.position() + typeBytes + length;
-        if (length >= Integer.BYTES && end > input.limit()) {
+        int messageLength = input.getInt(input.position() + typeBytes);
+        int messageEnd = input.position() + typeBytes + messageLength;
+        if (messageLength >= Integer.BYTES && messageEnd > input.limit()) {
           return true;
         }
-        if (length < Integer.BYTES || !handleMessage(input)) {
+        if (messageLength < Integer.BYTES || !handleMessage(input)) {
           return false;
         }
-        input.position(end);
+        input.position(messageEnd);
       }
     }
 
@@ -183,9 +183,9 @@ final class FakePostgresEventLoop implements AutoCloseable {
         input.getInt();
         return handleStartup(input.getInt());
       }
-      char type = (char) input.get();
+      char messageType = (char) input.get();
       input.getInt();
-      return statements.handleMessage(type, input);
+      return statements.handleMessage(messageType, input);
     }
 
     /** A request to cancel something may come first, too: nothing here takes long enough for it. */

@@ -29,7 +29,7 @@ record FakePostgresResponse(String tag, List<Column> columns) {
   private static final Set<String> COMMANDS = Set.of("BEGIN", "COMMIT", "ROLLBACK", "SET", "DO");
 
   /** The columns are those that {@code NodeProbe} of the monitoring reads. */
-  private static final FakePostgresResponse PROBE =
+  private static final FakePostgresResponse PROBE_RESPONSE =
       row(
           constant(BOOL, false),
           new Column(TEXT, FakePostgres::position),
@@ -58,7 +58,7 @@ record FakePostgresResponse(String tag, List<Column> columns) {
           nullColumn(TEXT),
           nullColumn(TEXT));
 
-  private static final FakePostgresResponse SLOTS =
+  private static final FakePostgresResponse SLOTS_RESPONSE =
       new FakePostgresResponse(
           "SELECT 0",
           List.of(nullColumn(TEXT), nullColumn(BOOL), nullColumn(TEXT), nullColumn(INT4)));
@@ -75,7 +75,7 @@ record FakePostgresResponse(String tag, List<Column> columns) {
               .toList());
 
   /** {@code ReadinessQueries}, without anything that stands in the way. */
-  private static final FakePostgresResponse READINESS =
+  private static final FakePostgresResponse READINESS_RESPONSE =
       row(
           constant(TEXT, "SERVER"),
           constant(TEXT, "primary"),
@@ -89,11 +89,11 @@ record FakePostgresResponse(String tag, List<Column> columns) {
 
   private static final List<Known> KNOWN =
       List.of(
-          new Known("select 'SERVER', *", READINESS),
+          new Known("select 'SERVER', *", READINESS_RESPONSE),
           new Known("select 'BROKEN_FILE'", NO_FINDINGS),
           new Known("select 'STREAMS_TO_NOBODY'", NO_FINDINGS),
           new Known("select quote_ident(current_user)", ALL_PRIVILEGES),
-          new Known("pg_stat_get_wal_senders()", PROBE),
+          new Known("pg_stat_get_wal_senders()", PROBE_RESPONSE),
           new Known("name = 'default_transaction_read_only' and off", row(constant(BOOL, false))),
           new Known("then 'session'", row(constant(TEXT, "session"), constant(TEXT, "session"))),
           new Known("pg_logical_emit_message(", row(new Column(TEXT, FakePostgres::write))),
@@ -106,7 +106,7 @@ record FakePostgresResponse(String tag, List<Column> columns) {
                   constant(TEXT, ""),
                   new Column(TEXT, FakePostgres::position),
                   new Column(TEXT, FakePostgres::position))),
-          new Known("from pg_replication_slots s where slot_type", SLOTS),
+          new Known("from pg_replication_slots s where slot_type", SLOTS_RESPONSE),
           new Known("SHOW cluster_name", row(new Column(TEXT, FakePostgres::name))),
           new Known(
               "SHOW default_transaction_read_only",

@@ -18,10 +18,10 @@ final class FakePostgresServers implements NodeServers {
   /** Those of groups of these sizes, in nodes; none answers yet. */
   FakePostgresServers(List<Integer> groupSizes, Time time) {
     int from = 0;
-    for (int size : groupSizes) {
+    for (int groupSize : groupSizes) {
       servers.add(
-          new FakePostgres(servers.size(), from, size, PortAllocator.shared().next(), time));
-      from += size;
+          new FakePostgres(servers.size(), from, groupSize, PortAllocator.shared().next(), time));
+      from += groupSize;
     }
   }
 

@@ -23,7 +23,7 @@ final class FakePostgresStatements {
 
   private final FakePostgres server;
   private final ServerMessages messages;
-  private final Map<String, Prepared> prepared = new HashMap<>();
+  private final Map<String, Prepared> preparedStatements = new HashMap<>();
   private @Nullable FakePostgresResponse portal;
   private Formats formats = Formats.TEXT;
 
@@ -47,13 +47,13 @@ final class FakePostgresStatements {
       return true;
     }
     switch (type) {
-      case 'Q' -> query(readString(input));
-      case 'P' -> parse(readString(input), readString(input), input);
-      case 'B' -> bind(input);
-      case 'D' -> describe((char) input.get(), readString(input));
-      case 'E' -> execute();
-      case 'C' -> close((char) input.get(), readString(input));
-      case 'S' -> sync();
+      case 'Q' -> handleQuery(readString(input));
+      case 'P' -> handleParse(readString(input), readString(input), input);
+      case 'B' -> handleBind(input);
+      case 'D' -> handleDescribe((char) input.get(), readString(input));
+      case 'E' -> handleExecute();
+      case 'C' -> handleClose((char) input.get(), readString(input));
+      case 'S' -> handleSync();
       // Flush: whatever was said is sent anyway.
       case 'H' -> {}
       default -> {
@@ -63,7 +63,7 @@ final class FakePostgresStatements {
     return true;
   }
 
-  private void query(String sql) {
+  private void handleQuery(String sql) {
     FakePostgresResponse response = lookUpResponse(sql);
     if (response != null) {
       formats = Formats.TEXT;
@@ -71,42 +71,42 @@ final class FakePostgresStatements {
       if (!response.columns().isEmpty()) {
         messages.rowDescription(response.columns(), formats);
       }
-      execute();
+      handleExecute();
     }
-    sync();
+    handleSync();
   }
 
-  private void parse(String name, String sql, ByteBuffer input) {
+  private void handleParse(String name, String sql, ByteBuffer input) {
     FakePostgresResponse response = lookUpResponse(sql);
     if (response != null) {
-      List<Integer> types =
+      List<Integer> parameterTypes =
           IntStream.range(0, input.getShort()).mapToObj(_ -> input.getInt()).toList();
-      prepared.put(name, new Prepared(response, types));
+      preparedStatements.put(name, new Prepared(response, parameterTypes));
       messages.writeEmptyMessage('1');
     }
   }
 
-  private void bind(ByteBuffer input) {
+  private void handleBind(ByteBuffer input) {
     readString(input);
-    Prepared statement = prepared.get(readString(input));
+    Prepared statement = preparedStatements.get(readString(input));
     if (statement == null) {
-      fail("26000", "there is no such prepared statement");
+      sendError("26000", "there is no such prepared statement");
       return;
     }
     for (int formatsLeft = input.getShort(); formatsLeft > 0; formatsLeft--) {
       input.getShort();
     }
     for (int valuesLeft = input.getShort(); valuesLeft > 0; valuesLeft--) {
-      int length = input.getInt();
-      input.position(input.position() + Math.max(0, length));
+      int valueLength = input.getInt();
+      input.position(input.position() + Math.max(0, valueLength));
     }
     formats = Formats.read(input);
     portal = statement.answer();
     messages.writeEmptyMessage('2');
   }
 
-  private void describe(char targetType, String name) {
-    Prepared statement = targetType == 'S' ? prepared.get(name) : null;
+  private void handleDescribe(char targetType, String name) {
+    Prepared statement = targetType == 'S' ? preparedStatements.get(name) : null;
     FakePostgresResponse boundPortal = targetType == 'P' ? portal : null;
     if (statement != null) {
       messages.parameterDescription(statement.parameters());
@@ -114,14 +114,14 @@ final class FakePostgresStatements {
     } else if (boundPortal != null) {
       messages.rowDescription(boundPortal.columns(), formats);
     } else {
-      fail("26000", "there is nothing to describe");
+      sendError("26000", "there is nothing to describe");
     }
   }
 
-  private void execute() {
+  private void handleExecute() {
     FakePostgresResponse response = portal;
     if (response == null) {
-      fail("34000", "there is no portal");
+      sendError("34000", "there is no portal");
       return;
     }
     if (response.hasRow()) {
@@ -136,14 +136,14 @@ final class FakePostgresStatements {
     messages.commandComplete(response.tag());
   }
 
-  private void close(char targetType, String name) {
+  private void handleClose(char targetType, String name) {
     if (targetType == 'S') {
-      prepared.remove(name);
+      preparedStatements.remove(name);
     }
     messages.writeEmptyMessage('3');
   }
 
-  private void sync() {
+  private void handleSync() {
     failed = false;
     messages.readyForQuery(transactionStatus);
   }
@@ -151,12 +151,12 @@ final class FakePostgresStatements {
   private @Nullable FakePostgresResponse lookUpResponse(String sql) {
     FakePostgresResponse response = FakePostgresResponse.forStatement(sql);
     if (response == null) {
-      fail("0A000", "a stand-in does not know this statement: " + sql);
+      sendError("0A000", "a stand-in does not know this statement: " + sql);
     }
     return response;
   }
 
-  private void fail(String sqlState, String message) {
+  private void sendError(String sqlState, String message) {
     failed = true;
     messages.errorResponse(sqlState, message);
   }

@@ -43,11 +43,11 @@ final class RealServers implements NodeServers {
 
   /** Those of groups of these sizes, in nodes; none runs yet. */
   RealServers(List<Integer> groupSizes, Path directory, Time time) {
-    int from = 0;
+    int firstNodeIndex = 0;
     for (int size : groupSizes) {
       PostgresServer server = new PostgresServer(settings(groups.size(), size, directory), time);
-      groups.add(new RealGroup(server, from, size));
-      from += size;
+      groups.add(new RealGroup(server, firstNodeIndex, size));
+      firstNodeIndex += size;
     }
   }
 
@@ -57,9 +57,9 @@ final class RealServers implements NodeServers {
   }
 
   private static PostgresSettings settings(int number, int nodeCount, Path directory) {
-    String name = "server-" + number;
+    String serverName = "server-" + number;
     return PostgresSettings.of(
-            name, directory.resolve(name), PortAllocator.shared().next(), PASSWORD)
+            serverName, directory.resolve(serverName), PortAllocator.shared().next(), PASSWORD)
         .with(
             Map.of(
                 // Only 127.0.0.1 may sign in (pg_hba.conf), from where the host reaches all of

@@ -8,47 +8,47 @@ import java.util.List;
 final class ServerMessages {
   private static final int NULL_LENGTH = -1;
 
-  private final ByteBuffer to;
+  private final ByteBuffer buffer;
 
-  ServerMessages(ByteBuffer to) {
-    this.to = to;
+  ServerMessages(ByteBuffer buffer) {
+    this.buffer = buffer;
   }
 
   /** The only thing that is said without a length. */
   void rejectEncryption() {
-    to.put((byte) 'N');
+    buffer.put((byte) 'N');
   }
 
   void authenticationOk() {
-    int start = beginMessage('R');
-    to.putInt(0);
-    endMessage(start);
-    parameterStatus("server_version", "18.0");
-    parameterStatus("server_encoding", "UTF8");
-    parameterStatus("client_encoding", "UTF8");
-    parameterStatus("DateStyle", "ISO, MDY");
-    parameterStatus("TimeZone", "UTC");
-    parameterStatus("integer_datetimes", "on");
-    parameterStatus("standard_conforming_strings", "on");
-    int keys = beginMessage('K');
-    to.putInt(1).putInt(1);
-    endMessage(keys);
+    int messageStart = beginMessage('R');
+    buffer.putInt(0);
+    endMessage(messageStart);
+    writeParameterStatus("server_version", "18.0");
+    writeParameterStatus("server_encoding", "UTF8");
+    writeParameterStatus("client_encoding", "UTF8");
+    writeParameterStatus("DateStyle", "ISO, MDY");
+    writeParameterStatus("TimeZone", "UTC");
+    writeParameterStatus("integer_datetimes", "on");
+    writeParameterStatus("standard_conforming_strings", "on");
+    int keyDataStart = beginMessage('K');
+    buffer.putInt(1).putInt(1);
+    endMessage(keyDataStart);
   }
 
-  private void parameterStatus(String name, String value) {
-    int start = beginMessage('S');
+  private void writeParameterStatus(String name, String value) {
+    int messageStart = beginMessage('S');
     writeString(name);
     writeString(value);
-    endMessage(start);
+    endMessage(messageStart);
   }
 
   /**
    * @param transactionStatus I outside of one, T inside
    */
   void readyForQuery(char transactionStatus) {
-    int start = beginMessage('Z');
-    to.put((byte) transactionStatus);
-    endMessage(start);
+    int messageStart = beginMessage('Z');
+    buffer.put((byte) transactionStatus);
+    endMessage(messageStart);
   }
 
   /** A message that is nothing but its type. */
@@ -57,10 +57,10 @@ final class ServerMessages {
   }
 
   void parameterDescription(List<Integer> types) {
-    int start = beginMessage('t');
-    to.putShort((short) types.size());
-    types.forEach(to::putInt);
-    endMessage(start);
+    int messageStart = beginMessage('t');
+    buffer.putShort((short) types.size());
+    types.forEach(buffer::putInt);
+    endMessage(messageStart);
   }
 
   void rowDescription(List<FakePostgresResponse.Column> columns, Formats formats) {
@@ -68,73 +68,73 @@ final class ServerMessages {
       writeEmptyMessage('n');
       return;
     }
-    int start = beginMessage('T');
-    to.putShort((short) columns.size());
+    int messageStart = beginMessage('T');
+    buffer.putShort((short) columns.size());
     for (int i = 0; i < columns.size(); i++) {
       ColumnType type = columns.get(i).type();
       writeString("?column?");
-      to.putInt(0).putShort((short) 0);
-      to.putInt(type.oid()).putShort((short) type.bytes()).putInt(-1);
-      to.putShort((short) (formats.isBinary(i) ? 1 : 0));
+      buffer.putInt(0).putShort((short) 0);
+      buffer.putInt(type.oid()).putShort((short) type.bytes()).putInt(-1);
+      buffer.putShort((short) (formats.isBinary(i) ? 1 : 0));
     }
-    endMessage(start);
+    endMessage(messageStart);
   }
 
   void dataRow(List<FakePostgresResponse.Column> columns, Formats formats, FakePostgres server) {
-    int start = beginMessage('D');
-    to.putShort((short) columns.size());
+    int messageStart = beginMessage('D');
+    buffer.putShort((short) columns.size());
     for (int i = 0; i < columns.size(); i++) {
       FakePostgresResponse.Column column = columns.get(i);
       Object value = column.value().apply(server);
       if (value == null) {
-        to.putInt(NULL_LENGTH);
+        buffer.putInt(NULL_LENGTH);
         continue;
       }
-      int length = to.position();
-      to.putInt(0);
+      int lengthOffset = buffer.position();
+      buffer.putInt(0);
       if (formats.isBinary(i)) {
-        column.type().sendBinary(value, to);
+        column.type().sendBinary(value, buffer);
       } else {
-        column.type().sendText(value, to);
+        column.type().sendText(value, buffer);
       }
-      to.putInt(length, to.position() - length - Integer.BYTES);
+      buffer.putInt(lengthOffset, buffer.position() - lengthOffset - Integer.BYTES);
     }
-    endMessage(start);
+    endMessage(messageStart);
   }
 
   void commandComplete(String tag) {
-    int start = beginMessage('C');
+    int messageStart = beginMessage('C');
     writeString(tag);
-    endMessage(start);
+    endMessage(messageStart);
   }
 
   void errorResponse(String sqlState, String message) {
-    int start = beginMessage('E');
+    int messageStart = beginMessage('E');
     writeField('S', "ERROR");
     writeField('V', "ERROR");
     writeField('C', sqlState);
     writeField('M', message);
-    to.put((byte) 0);
-    endMessage(start);
+    buffer.put((byte) 0);
+    endMessage(messageStart);
   }
 
   private void writeField(char name, String value) {
-    to.put((byte) name);
+    buffer.put((byte) name);
     writeString(value);
   }
 
   private void writeString(String text) {
-    to.put(text.getBytes(StandardCharsets.UTF_8)).put((byte) 0);
+    buffer.put(text.getBytes(StandardCharsets.UTF_8)).put((byte) 0);
   }
 
   private int beginMessage(char type) {
-    to.put((byte) type).putInt(0);
-    return to.position() - Integer.BYTES;
+    buffer.put((byte) type).putInt(0);
+    return buffer.position() - Integer.BYTES;
   }
 
   /** The length counts itself, and not the type. */
   private void endMessage(int start) {
-    to.putInt(start, to.position() - start);
+    buffer.putInt(start, buffer.position() - start);
   }
 
   /**
@@ -147,15 +147,15 @@ final class ServerMessages {
 
     /** Reads them as they end a Bind: none for text, one for all columns, or one for each. */
     static Formats read(ByteBuffer from) {
-      int count = from.getShort();
-      if (count == 1) {
+      int formatCount = from.getShort();
+      if (formatCount == 1) {
         return new Formats(from.getShort() == 1 ? -1 : 0);
       }
-      long bits = 0;
-      for (int i = 0; i < count; i++) {
-        bits |= (long) from.getShort() << i;
+      long formatBits = 0;
+      for (int i = 0; i < formatCount; i++) {
+        formatBits |= (long) from.getShort() << i;
       }
-      return new Formats(bits);
+      return new Formats(formatBits);
     }
 
     boolean isBinary(int column) {

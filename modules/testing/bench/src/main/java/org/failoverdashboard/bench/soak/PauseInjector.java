@@ -49,25 +49,25 @@ final class PauseInjector {
 
   void injectNext() throws InterruptedException {
     if (random.nextBoolean()) {
-      pause();
+      injectPause();
     } else {
       forceGc();
     }
   }
 
-  private void pause() throws InterruptedException {
-    long start = time.nanoTime();
+  private void injectPause() throws InterruptedException {
+    long startNanos = time.nanoTime();
     liberty.pause();
     try {
       time.sleep(Duration.ofNanos(random.nextLong(maxPause.toNanos() + 1)));
     } finally {
       liberty.resume();
     }
-    pauseMillis.accept(TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - start));
+    pauseMillis.accept(TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - startNanos));
   }
 
   private void forceGc() throws InterruptedException {
-    long start = time.nanoTime();
+    long startNanos = time.nanoTime();
     String jcmdPath = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     try {
       Process process =
@@ -81,6 +81,6 @@ final class PauseInjector {
     } catch (IOException e) {
       throw new LauncherException("Cannot run " + jcmdPath + ": " + e.getMessage(), e);
     }
-    gcMillis.accept(TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - start));
+    gcMillis.accept(TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - startNanos));
   }
 }

@@ -19,8 +19,8 @@ final class SoakMonitor {
 
   private final LabDashboard dashboard;
   private final Time time;
-  private final Map<String, String> diagnoses = new HashMap<>();
-  private final Map<String, Integer> suspicions = new TreeMap<>();
+  private final Map<String, String> diagnosisByCluster = new HashMap<>();
+  private final Map<String, Integer> suspicionCounts = new TreeMap<>();
   private final Map<String, Long> termsBefore;
   private Duration worstResponseTime = Duration.ZERO;
   private int failedPolls;
@@ -28,16 +28,16 @@ final class SoakMonitor {
   SoakMonitor(LabDashboard dashboard, CommandContext commandContext) {
     this.dashboard = dashboard;
     this.time = commandContext.time();
-    this.termsBefore = terms();
+    this.termsBefore = readTerms();
   }
 
   /** Watches for so long, while now and then something stops Failover Dashboard. */
   void monitorFor(Duration length, PauseInjector pauseInjector) {
-    long end = time.nanoTime() + length.toNanos();
+    long endNanos = time.nanoTime() + length.toNanos();
     long nextPauseNanos = time.nanoTime() + pauseInjector.nextQuietTime().toNanos();
     try {
-      while (time.nanoTime() - end < 0) {
-        poll();
+      while (time.nanoTime() - endNanos < 0) {
+        pollStatus();
         if (time.nanoTime() - nextPauseNanos >= 0) {
           pauseInjector.injectNext();
           nextPauseNanos = time.nanoTime() + pauseInjector.nextQuietTime().toNanos();
@@ -55,7 +55,7 @@ final class SoakMonitor {
    * kind.
    */
   Map<String, Integer> suspicions() {
-    return Map.copyOf(suspicions);
+    return Map.copyOf(suspicionCounts);
   }
 
   Duration worstResponseTime() {
@@ -69,29 +69,29 @@ final class SoakMonitor {
 
   /** By how much the terms of all clusters together grew: every failover takes one. */
   long failovers() {
-    long failovers = 0;
-    for (Map.Entry<String, Long> now : terms().entrySet()) {
-      failovers += now.getValue() - termsBefore.getOrDefault(now.getKey(), 0L);
+    long failoverCount = 0;
+    for (Map.Entry<String, Long> now : readTerms().entrySet()) {
+      failoverCount += now.getValue() - termsBefore.getOrDefault(now.getKey(), 0L);
     }
-    return failovers;
+    return failoverCount;
   }
 
-  private Map<String, Long> terms() {
-    Map<String, Long> terms = new HashMap<>();
+  private Map<String, Long> readTerms() {
+    Map<String, Long> termsByCluster = new HashMap<>();
     for (JsonNode cluster : dashboard.client().get("/api/v1/status").path("clusters")) {
-      terms.put(cluster.path("name").asText(), cluster.path("term").asLong());
+      termsByCluster.put(cluster.path("name").asText(), cluster.path("term").asLong());
     }
-    return terms;
+    return termsByCluster;
   }
 
-  private void poll() {
-    long start = time.nanoTime();
+  private void pollStatus() {
+    long startNanos = time.nanoTime();
     try {
       for (JsonNode cluster : dashboard.client().get("/api/v1/status").path("clusters")) {
         recordDiagnosis(
             cluster.path("name").asText(), cluster.path("diagnosis").path("kind").asText());
       }
-      Duration elapsed = Duration.ofNanos(time.nanoTime() - start);
+      Duration elapsed = Duration.ofNanos(time.nanoTime() - startNanos);
       worstResponseTime = elapsed.compareTo(worstResponseTime) > 0 ? elapsed : worstResponseTime;
     } catch (LabException failure) {
       failedPolls++;
@@ -99,9 +99,9 @@ final class SoakMonitor {
   }
 
   private void recordDiagnosis(String cluster, String kind) {
-    String before = diagnoses.put(cluster, kind);
-    if (!kind.equals(before) && !NORMAL_DIAGNOSES.contains(kind)) {
-      suspicions.merge(kind, 1, Integer::sum);
+    String previousKind = diagnosisByCluster.put(cluster, kind);
+    if (!kind.equals(previousKind) && !NORMAL_DIAGNOSES.contains(kind)) {
+      suspicionCounts.merge(kind, 1, Integer::sum);
     }
   }
 }

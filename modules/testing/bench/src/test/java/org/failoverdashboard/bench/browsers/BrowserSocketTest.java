@@ -45,7 +45,7 @@ class BrowserSocketTest {
   }
 
   @Test
-  void pulseRevealsEarlierLostMessages() {
+  void heartbeatRevealsEarlierLostMessages() {
     receiveSnapshot(7);
     receive(message("pulse", 9));
 

@@ -19,7 +19,7 @@ final class FailoverBenchResultTest {
       new FailoverBenchResult("kill", "on", "off", "off", 16, "18.6", List.of(FAST_RUN, SLOW_RUN));
 
   @Test
-  void percentileIsAMeasuredValue() {
+  void percentileIsOneOfTheMeasuredValues() {
     double[] sorted = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10};
 
     assertThat(FailoverBenchResult.percentile(sorted, 0.5)).isEqualTo(5);

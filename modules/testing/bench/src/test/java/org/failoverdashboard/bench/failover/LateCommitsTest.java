@@ -29,7 +29,7 @@ final class LateCommitsTest {
   }
 
   @Test
-  void ignoresOrderOfCommits() {
+  void lateCommitCountIsIndependentOfInputOrder() {
     assertThat(
             countLateCommits(
                 commit("new", 3), commit("new", 5), commit("old", 4), commit("old", 1)))
@@ -37,7 +37,7 @@ final class LateCommitsTest {
   }
 
   @Test
-  void noLateCommitsWithoutSuccessor() {
+  void countsNoLateCommitsWithoutNewPrimary() {
     assertThat(countLateCommits(commit("old", 1), commit("old", 2))).isZero();
     assertThat(countLateCommits()).isZero();
   }

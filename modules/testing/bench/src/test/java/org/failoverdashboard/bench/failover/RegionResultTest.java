@@ -18,7 +18,7 @@ class RegionResultTest {
               outage("c", 120, 30, 2_500, 0)));
 
   @Test
-  void reportsMedianWorstAndLastRecovery() {
+  void reportsMedianAndWorstOutageAndLastRecovery() {
     assertThat(EVACUATED.formatLine())
         .isEqualTo(
             "evacuated: 3 clusters without writes for 120 ms (median), 250 ms at worst; 1 rows lost");
@@ -33,7 +33,7 @@ class RegionResultTest {
   }
 
   @Test
-  void lostRowsMissGoalOnlyInPlannedMoves() {
+  void lostRowsFailBenchmarkGoalOnlyInPlannedMoves() {
     Event regionLoss =
         new Event(RegionResult.REGION_LOST, List.of(outage("a", 4_000, 30, 5_000, 7)));
 
@@ -42,7 +42,7 @@ class RegionResultTest {
   }
 
   @Test
-  void slowEvacuationAndLateRecoveryMissGoals() {
+  void slowEvacuationAndLateRecoveryFailBenchmarkGoals() {
     Event evacuation = new Event("evacuated", List.of(outage("a", 301, 30, 5_001, 0)));
     Event regionLoss = new Event(RegionResult.REGION_LOST, List.of(outage("a", 301, 30, 5_001, 0)));
 

@@ -26,7 +26,7 @@ class SummaryResultTest {
   }
 
   @Test
-  void showsMedianWorstAndRatioToTheFloor() {
+  void tableShowsMedianWorstAndRatioToBaseline() {
     assertThat(result.formatTable().replace(" ", "").lines())
         .endsWith("|kill|balanced|3|150|400|120|1.25|", "|hang|fastest|1|700|700|||");
   }

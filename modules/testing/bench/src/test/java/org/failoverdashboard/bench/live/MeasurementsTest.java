@@ -21,7 +21,7 @@ class MeasurementsTest {
   }
 
   @Test
-  void missingMeasurementMissesTarget() {
+  void missingMeasurementCountsAsMissedTarget() {
     measurements.recordPercentiles("two", "received", new Histogram(), 0.99, 60);
 
     assertThat(measurements.formatTable()).contains("MISSED");

@@ -13,13 +13,13 @@ class ClusterClientsTest {
   }
 
   @Test
-  void detectsFormerPrimaryAndSecondPromotion() {
+  void detectsCommitsOnFormerPrimaryAndAfterSecondPromotion() {
     assertThat(secondWriterCommits(new Commit(3, 1, 1, 12, 13))).isOne();
     assertThat(secondWriterCommits(new Commit(3, 3, 2, 12, 13))).isOne();
   }
 
   @Test
-  void acceptsDelayedAcknowledgementAndFailback() {
+  void delayedAcknowledgementAndFailbackAreNotSplitBrain() {
     assertThat(secondWriterCommits(new Commit(3, 1, 1, 2, 13))).isZero();
     assertThat(secondWriterCommits(new Commit(3, 1, 3, 12, 13))).isZero();
   }

@@ -55,7 +55,7 @@ class RealServersIT {
   }
 
   @Test
-  void toggleAffectsOnlyItsGroupAndIsUndoneOnClose() throws Exception {
+  void readOnlyToggleAffectsOnlyItsNodeGroupAndIsUndoneOnClose() throws Exception {
     try (ReadOnlyToggler toggler = ReadOnlyToggler.start(servers.groups().subList(0, 1), time)) {
       awaitReadOnly(0, "on");
       awaitReadOnly(1, "on");

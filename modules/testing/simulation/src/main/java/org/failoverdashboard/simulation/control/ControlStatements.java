@@ -48,14 +48,14 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
       String holder,
       long token) {
     Cluster now = tables.cluster(preFailoverTopology.cluster().id());
-    boolean next =
+    boolean termAvailable =
         !termsCompared
             || now.term() == preFailoverTopology.cluster().term() && !running(tables, now.id());
-    boolean allowed =
-        next
+    boolean claimAllowed =
+        termAvailable
             && !now.paused()
             && now.quorumRevision() <= preFailoverTopology.cluster().quorumRevision();
-    if (!allowed || !holdsLease(tables, holder, token)) {
+    if (!claimAllowed || !holdsLease(tables, holder, token)) {
       return false;
     }
     tables.change(now.withTerm(now.term() + 1, now.primary()));
@@ -88,11 +88,11 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
   public boolean adopt(
       ControlTables tables, Cluster cluster, NodeId primary, String holder, long token) {
     Cluster now = tables.cluster(cluster.id());
-    boolean allowed =
+    boolean adoptionAllowed =
         now.term() == cluster.term()
             && Objects.equals(now.primary(), cluster.primary())
             && !now.paused();
-    if (running(tables, cluster.id()) || !allowed || !holdsLease(tables, holder, token)) {
+    if (running(tables, cluster.id()) || !adoptionAllowed || !holdsLease(tables, holder, token)) {
       return false;
     }
     tables.change(now.withTerm(now.term() + 1, primary));
@@ -105,7 +105,7 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
       FailoverClaim claim,
       Map<FailoverStep, List<Node>> steps,
       String holder) {
-    FailoverRow row = findRunning(tables, claim, holder).orElse(null);
+    FailoverRow row = findRunningFailover(tables, claim, holder).orElse(null);
     if (row == null) {
       return false;
     }
@@ -115,7 +115,7 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
 
   public boolean intendCut(
       ControlTables tables, FailoverClaim claim, Map<Node, String> upstreams, String holder) {
-    FailoverRow row = findRunning(tables, claim, holder).orElse(null);
+    FailoverRow row = findRunningFailover(tables, claim, holder).orElse(null);
     if (row == null) {
       return false;
     }
@@ -130,7 +130,7 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
   public boolean publish(
       ControlTables tables, FailoverClaim claim, Node primary, boolean lossless, String holder) {
     Cluster now = tables.cluster(claim.electorate().cluster().id());
-    FailoverRow failover = findRunning(tables, claim, holder).orElse(null);
+    FailoverRow failover = findRunningFailover(tables, claim, holder).orElse(null);
     if (failover == null || now.term() != claim.term()) {
       return false;
     }
@@ -141,7 +141,7 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
   }
 
   public boolean end(ControlTables tables, FailoverClaim claim, String endState, String holder) {
-    FailoverRow row = findRunning(tables, claim, holder).orElse(null);
+    FailoverRow row = findRunningFailover(tables, claim, holder).orElse(null);
     if (row == null) {
       return false;
     }
@@ -151,7 +151,7 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
   }
 
   public boolean awaitsStandby(ControlTables tables, FailoverClaim claim, String holder) {
-    Optional<FailoverRow> row = findRunning(tables, claim, holder);
+    Optional<FailoverRow> row = findRunningFailover(tables, claim, holder);
     row.ifPresent(FailoverRow::markAwaitingStandby);
     return row.isPresent();
   }
@@ -190,11 +190,11 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
 
   public boolean confirmFollow(
       ControlTables tables, Cluster cluster, Node standby, String holder, long token) {
-    boolean recorded = intendFollow(tables, cluster, standby, holder, token);
-    if (recorded) {
+    boolean intentRecorded = intendFollow(tables, cluster, standby, holder, token);
+    if (intentRecorded) {
       tables.confirmFollow(standby.id(), cluster.term());
     }
-    return recorded;
+    return intentRecorded;
   }
 
   private boolean recordCorrection(
@@ -308,12 +308,12 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
   }
 
   public Map<ClusterId, Duration> sinceLast(ControlTables tables) {
-    Map<ClusterId, Long> last = new LinkedHashMap<>();
+    Map<ClusterId, Long> lastFailoverTimes = new LinkedHashMap<>();
     tables.failovers().stream()
         .filter(row -> row.isCompleted() && row.target == null)
-        .forEach(row -> last.merge(row.clusterId(), row.endedAt(), Math::max));
+        .forEach(row -> lastFailoverTimes.merge(row.clusterId(), row.endedAt(), Math::max));
     Map<ClusterId, Duration> elapsedByCluster = new LinkedHashMap<>();
-    last.forEach((cluster, atNanos) ->
+    lastFailoverTimes.forEach((cluster, atNanos) ->
         elapsedByCluster.put(cluster, Duration.ofNanos(Math.max(0, tables.now() - atNanos))));
     return elapsedByCluster;
   }
@@ -413,7 +413,7 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
         || tables.failoversOf(cluster).anyMatch(row -> row.hasIntent(step, node));
   }
 
-  private Optional<FailoverRow> findRunning(
+  private Optional<FailoverRow> findRunningFailover(
       ControlTables tables, FailoverClaim claim, String holder) {
     return find(tables, claim.id())
         .filter(FailoverRow::isRunning)

@@ -45,7 +45,7 @@ public final class ControlTables {
   private long changeCount;
   private final LeaseRow lease = new LeaseRow();
   private final Map<ClusterId, Cluster> clusters = new LinkedHashMap<>();
-  private final Map<ClusterId, Map<String, Cast>> votes = new LinkedHashMap<>();
+  private final Map<ClusterId, Map<String, Cast>> votesByCluster = new LinkedHashMap<>();
   private final List<FailoverRow> failovers = new ArrayList<>();
   private final Map<ClusterId, RecordedIncident> incidents = new LinkedHashMap<>();
   private final List<Order> operations = new ArrayList<>();
@@ -122,12 +122,12 @@ public final class ControlTables {
     failovers.removeIf(FailoverRow::isRunning);
   }
 
-  public long renewLease(String holder, Duration ttl) {
-    return lease.renew(holder, ttl, now());
+  public long renewLease(String leaseHolder, Duration ttl) {
+    return lease.renew(leaseHolder, ttl, now());
   }
 
-  public boolean held(String holder, long token) {
-    return lease.isHeldBy(holder, token, now());
+  public boolean held(String leaseHolder, long leaseToken) {
+    return lease.isHeldBy(leaseHolder, leaseToken, now());
   }
 
   void recordIntent(ClusterId cluster, FailoverStep step, NodeId node) {
@@ -183,7 +183,7 @@ public final class ControlTables {
   /** Of which clusters another observer has lately lost the primary. */
   public Set<ClusterId> suspectedByOthersThan(String instanceName) {
     Set<ClusterId> suspectedClusters = new LinkedHashSet<>();
-    votes.forEach((cluster, cast) -> {
+    votesByCluster.forEach((cluster, cast) -> {
       if (cast.values().stream().anyMatch(vote -> isSuspicionFromOther(vote, instanceName))) {
         suspectedClusters.add(cluster);
       }
@@ -200,7 +200,7 @@ public final class ControlTables {
   /** Votes about another node do not count. */
   public List<InstanceVote> castAndRead(
       ClusterId cluster, NodeId subjectNode, String instanceName, Diagnosis.Kind diagnosis) {
-    Map<String, Cast> cast = votes.computeIfAbsent(cluster, key -> new LinkedHashMap<>());
+    Map<String, Cast> cast = votesByCluster.computeIfAbsent(cluster, key -> new LinkedHashMap<>());
     cast.put(
         instanceName + " " + subjectNode,
         new Cast(new InstanceVote(instanceName, diagnosis), subjectNode, now()));
@@ -213,24 +213,24 @@ public final class ControlTables {
 
   /** The row of leadership, judged by the control database's own clock. */
   private static final class LeaseRow {
-    private String holder = "";
-    private long token;
+    private String leaseHolder = "";
+    private long leaseToken;
     private long expiresAt = Long.MIN_VALUE;
 
     /** The token of whoever may lead now; 0 when it is another. */
     long renew(String requester, Duration ttl, long now) {
-      boolean active = expiresAt > now;
-      if (active && !holder.equals(requester)) {
+      boolean leaseActive = expiresAt > now;
+      if (leaseActive && !leaseHolder.equals(requester)) {
         return 0;
       }
-      token = active ? token : token + 1;
-      holder = requester;
+      leaseToken = leaseActive ? leaseToken : leaseToken + 1;
+      leaseHolder = requester;
       expiresAt = now + ttl.toNanos();
-      return token;
+      return leaseToken;
     }
 
     boolean isHeldBy(String requester, long expectedToken, long now) {
-      return holder.equals(requester) && token == expectedToken && expiresAt > now;
+      return leaseHolder.equals(requester) && leaseToken == expectedToken && expiresAt > now;
     }
   }
 }

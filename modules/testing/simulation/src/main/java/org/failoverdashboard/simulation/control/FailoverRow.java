@@ -90,7 +90,7 @@ final class FailoverRow {
     Map<NodeId, String> upstreams = new LinkedHashMap<>();
     NodeId promotingNode = null;
     boolean fencing = false;
-    long last = 0;
+    long latestSequence = 0;
     for (Map.Entry<Taken, Intent> entry : intents.entrySet()) {
       Intent intent = entry.getValue();
       NodeId node = entry.getKey().node();
@@ -98,12 +98,12 @@ final class FailoverRow {
         upstreams.put(node, intent.upstream());
       }
       fencing |= entry.getKey().step() == FailoverStep.FENCE;
-      if (entry.getKey().step() == FailoverStep.PROMOTE && intent.order() > last) {
+      if (entry.getKey().step() == FailoverStep.PROMOTE && intent.order() > latestSequence) {
         promotingNode = node;
-        last = intent.order();
+        latestSequence = intent.order();
       }
     }
-    long promotionSequence = last;
+    long promotionSequence = latestSequence;
     boolean heldBack =
         promotingNode != null
             && intents.entrySet().stream()
@@ -146,9 +146,9 @@ final class FailoverRow {
 
   /** Those that were promoted before the last one. */
   List<NodeId> skippedCandidates() {
-    NodeId last = progress().promoting();
+    NodeId lastPromoted = progress().promoting();
     return intents.keySet().stream()
-        .filter(taken -> taken.step() == FailoverStep.PROMOTE && !taken.node().equals(last))
+        .filter(taken -> taken.step() == FailoverStep.PROMOTE && !taken.node().equals(lastPromoted))
         .map(Taken::node)
         .toList();
   }

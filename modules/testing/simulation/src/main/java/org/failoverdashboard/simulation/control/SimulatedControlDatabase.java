@@ -13,7 +13,7 @@ public final class SimulatedControlDatabase {
   public static final String HOST = "control";
 
   /** The data source's socketTimeout. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
   /** How it is with it. */
   public enum Phase {
@@ -47,7 +47,7 @@ public final class SimulatedControlDatabase {
   /** Asks something that changes nothing. */
   public <T> T read(SimulatedProcess caller, Function<ControlTables, T> query)
       throws SimulatedDatabaseException, InterruptedException {
-    return execute(caller, false, query, TIMEOUT);
+    return execute(caller, false, query, QUERY_TIMEOUT);
   }
 
   /**
@@ -57,7 +57,7 @@ public final class SimulatedControlDatabase {
    */
   public <T> T write(SimulatedProcess caller, Function<ControlTables, T> update)
       throws SimulatedDatabaseException, InterruptedException {
-    return write(caller, update, TIMEOUT);
+    return write(caller, update, QUERY_TIMEOUT);
   }
 
   /** Writes for whoever does not wait so long. */
@@ -85,9 +85,9 @@ public final class SimulatedControlDatabase {
       boolean isWrite,
       Function<ControlTables, T> query,
       Promise<Answer<T>> response) {
-    long delay = phase == Phase.SLOW ? scheduler.random().nextLong(6_000_000_000L) : 200_000;
+    long delayNanos = phase == Phase.SLOW ? scheduler.random().nextLong(6_000_000_000L) : 200_000;
     scheduler.afterNanos(
-        delay,
+        delayNanos,
         () -> {
           Answer<T> answer = runQuery(isWrite, query);
           network.send(HOST, caller.name(), () -> response.complete(answer));

@@ -63,7 +63,7 @@ final class Connections {
 
   /** A connection of its own for whoever asks. */
   ServerSession open(Node node) throws NodeException, InterruptedException {
-    return ServerSession.open(process, network, server(node), CONNECT_TIMEOUT);
+    return ServerSession.open(process, network, requireServer(node), CONNECT_TIMEOUT);
   }
 
   private static void discardSession(Slot slot) {
@@ -85,7 +85,7 @@ final class Connections {
     slot.busy = true;
   }
 
-  private SimulatedServer server(Node node) {
+  private SimulatedServer requireServer(Node node) {
     SimulatedServer server = servers.get(node.name());
     if (server == null) {
       throw new IllegalArgumentException(node.name());

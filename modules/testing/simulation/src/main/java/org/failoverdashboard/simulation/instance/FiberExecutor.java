@@ -16,20 +16,20 @@ record FiberExecutor(SimulatedProcess process) implements ParallelExecutor {
 
   @Override
   public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
-    Map<Node, T> results = new LinkedHashMap<>();
+    Map<Node, T> resultsByNode = new LinkedHashMap<>();
     List<Fiber> fibers = new ArrayList<>();
     for (Node node : nodes) {
-      fibers.add(process.start("act-" + node.name(), () -> run(node, task, results)));
+      fibers.add(process.start("act-" + node.name(), () -> runTask(node, task, resultsByNode)));
     }
-    return new Running<>(fibers, results);
+    return new Running<>(fibers, resultsByNode);
   }
 
-  private static <T> void run(Node node, Task<T> task, Map<Node, T> results)
+  private static <T> void runTask(Node node, Task<T> task, Map<Node, T> resultsByNode)
       throws InterruptedException {
     try {
-      results.put(node, task.with(node));
+      resultsByNode.put(node, task.with(node));
     } catch (NodeOperationException failure) {
-      results.remove(node);
+      resultsByNode.remove(node);
     }
   }
 

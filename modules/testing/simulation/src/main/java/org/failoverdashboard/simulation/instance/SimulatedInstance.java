@@ -54,7 +54,7 @@ public final class SimulatedInstance {
 
   private final SimulatedProcess process;
   private final InstanceEnvironment environment;
-  private final ControlStatus database = new ControlStatus();
+  private final ControlStatus databaseStatus = new ControlStatus();
   private final Connections connections;
   private final Memory memory;
   private final SimulatedMonitoringService monitoringService;
@@ -106,7 +106,7 @@ public final class SimulatedInstance {
             process.time());
     this.snapshotFactory =
         new SnapshotFactory(
-            monitoringService, database, lease, repository, breaker, process.time());
+            monitoringService, databaseStatus, lease, repository, breaker, process.time());
     this.workDispatcher = new PendingWorkDispatcher(repository, lease, snapshotFactory);
     this.rejoinCoordinator =
         new RejoinCoordinator(
@@ -145,13 +145,13 @@ public final class SimulatedInstance {
   }
 
   private void main() throws InterruptedException {
-    while (!refresh()) {
+    while (!refreshClusters()) {
       process.time().sleep(Duration.ofSeconds(1));
     }
-    scheduleEvery("lead", LocalLeaseState.RENEWAL_INTERVAL, () -> tryQuery(lease::renew));
-    scheduleEvery("records", RECORD_READ_INTERVAL, this::readRecords);
-    scheduleEvery("refresh", REFRESH_INTERVAL, this::refresh);
-    scheduleEvery(
+    scheduleRepeating("lead", LocalLeaseState.RENEWAL_INTERVAL, () -> tryQuery(lease::renew));
+    scheduleRepeating("records", RECORD_READ_INTERVAL, this::readRecords);
+    scheduleRepeating("refresh", REFRESH_INTERVAL, this::refreshClusters);
+    scheduleRepeating(
         "reconsider",
         REEVALUATION_INTERVAL,
         () -> {
@@ -160,9 +160,9 @@ public final class SimulatedInstance {
         });
   }
 
-  private boolean refresh() throws InterruptedException {
+  private boolean refreshClusters() throws InterruptedException {
     return tryQuery(() -> {
-      memory.refresh(environment.control().read(process, ControlTables::clusters));
+      memory.refreshClusters(environment.control().read(process, ControlTables::clusters));
       monitoringService
           .all()
           .forEach(observed -> startSupervising(observed.observations().cluster()));
@@ -295,12 +295,12 @@ public final class SimulatedInstance {
   private boolean tryQuery(Question question) throws InterruptedException {
     try {
       question.ask();
-      database.reportAvailable();
+      databaseStatus.reportAvailable();
       return true;
     } catch (SimulatedDatabaseException failure) {
-      database.reportUnavailable(failure.reason());
+      databaseStatus.reportUnavailable(failure.reason());
     } catch (FailoverLogException failure) {
-      database.reportUnavailable(failure.reason());
+      databaseStatus.reportUnavailable(failure.reason());
     }
     return false;
   }
@@ -310,7 +310,7 @@ public final class SimulatedInstance {
     void now() throws InterruptedException;
   }
 
-  private void scheduleEvery(String taskName, Duration period, Duty duty) {
+  private void scheduleRepeating(String taskName, Duration period, Duty duty) {
     process.start(
         taskName,
         () -> {
@@ -323,22 +323,22 @@ public final class SimulatedInstance {
 
   private static final class Bell implements ClusterSupervisor.WakeSignal {
     private final SimulatedProcess process;
-    private Promise<Boolean> signal;
+    private Promise<Boolean> signalPromise;
 
     Bell(SimulatedProcess process) {
       this.process = process;
-      this.signal = new Promise<>(process);
+      this.signalPromise = new Promise<>(process);
     }
 
     @Override
     public void signal() {
-      signal.complete(true);
+      signalPromise.complete(true);
     }
 
     @Override
     public void await() throws InterruptedException {
-      signal.await();
-      signal = new Promise<>(process);
+      signalPromise.await();
+      signalPromise = new Promise<>(process);
     }
   }
 
@@ -392,19 +392,19 @@ public final class SimulatedInstance {
     }
 
     /** Never goes back to an earlier term: the answer may be older than what is known. */
-    void refresh(List<Cluster> loadedClusters) {
+    void refreshClusters(List<Cluster> loadedClusters) {
       for (Cluster cluster : loadedClusters) {
-        Cluster cached = clusters.get(cluster.id());
-        if (cached == null || cached.term() <= cluster.term()) {
-          store(cached == null ? cluster : cluster.withLatest(cached.quorum()));
+        Cluster cachedCluster = clusters.get(cluster.id());
+        if (cachedCluster == null || cachedCluster.term() <= cluster.term()) {
+          store(cachedCluster == null ? cluster : cluster.withLatest(cachedCluster.quorum()));
         }
       }
     }
 
     void onPublished(ClusterId id, long term, NodeId primary) {
-      Cluster cached = clusters.get(id);
-      if (cached != null && cached.term() <= term) {
-        store(cached.withTerm(term, primary));
+      Cluster cachedCluster = clusters.get(id);
+      if (cachedCluster != null && cachedCluster.term() <= term) {
+        store(cachedCluster.withTerm(term, primary));
       }
     }
 

@@ -39,22 +39,22 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
 
   private final SimulatedProcess process;
   private final Connections connections;
-  private final Consumer<ClusterObserved> listener;
+  private final Consumer<ClusterObserved> observationListener;
   private final DisabledSafeguard disabledSafeguard;
   private final TimelineReader timelineReader;
   private final Map<ClusterId, ClusterMonitor> monitors = new LinkedHashMap<>();
 
   /**
-   * @param listener is told of everything new
+   * @param observationListener is told of everything new
    */
   SimulatedMonitoringService(
       SimulatedProcess process,
       Connections connections,
       DisabledSafeguard disabledSafeguard,
-      Consumer<ClusterObserved> listener) {
+      Consumer<ClusterObserved> observationListener) {
     this.process = process;
     this.connections = connections;
-    this.listener = listener;
+    this.observationListener = observationListener;
     this.disabledSafeguard = disabledSafeguard;
     this.timelineReader =
         new TimelineReader(
@@ -116,7 +116,7 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
 
   @Override
   public void observed(ClusterObserved observed) {
-    listener.accept(applyDisabledSafeguard(observed));
+    observationListener.accept(applyDisabledSafeguard(observed));
   }
 
   @Override
@@ -154,7 +154,7 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
   public void probeNow(ClusterId cluster, Collection<Node> nodes, Duration timeout)
       throws InterruptedException {
     Promise<Boolean> allProbed = new Promise<>(process);
-    int[] remaining = {nodes.size()};
+    int[] remainingProbes = {nodes.size()};
     if (nodes.isEmpty()) {
       return;
     }
@@ -163,7 +163,7 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
           "look-" + node.name(),
           () -> {
             probe(cluster, node, timeout);
-            if (--remaining[0] == 0) {
+            if (--remainingProbes[0] == 0) {
               allProbed.complete(true);
             }
           });

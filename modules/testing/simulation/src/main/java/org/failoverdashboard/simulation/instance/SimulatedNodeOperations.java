@@ -97,8 +97,8 @@ record SimulatedNodeOperations(
   @Override
   public Promoted promote(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    boolean allowed = query(standby, this::promoteUnlessFollowing);
-    if (!allowed) {
+    boolean promotionAllowed = query(standby, this::promoteUnlessFollowing);
+    if (!promotionAllowed) {
       throw new NodeOperationException(
           false, standby.name() + " has an upstream again: not promoted");
     }

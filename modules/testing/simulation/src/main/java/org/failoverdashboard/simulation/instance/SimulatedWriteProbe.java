@@ -17,19 +17,19 @@ final class SimulatedWriteProbe implements WriteProbe.Connection {
 
   private final SimulatedProcess process;
   private final Connections connections;
-  private final String label;
+  private final String commitLabel;
   private @Nullable ServerSession session;
   private @Nullable Node connectedNode;
 
   SimulatedWriteProbe(SimulatedProcess process, Connections connections) {
     this.process = process;
     this.connections = connections;
-    this.label = "write probe of " + process.name();
+    this.commitLabel = "write probe of " + process.name();
   }
 
   @Override
   public WriteProbe.Write write(Node primary) throws NodeException, InterruptedException {
-    return new Write(primary, ensureConnected(primary).commit(label));
+    return new Write(primary, ensureConnected(primary).commit(commitLabel));
   }
 
   @Override
@@ -87,15 +87,15 @@ final class SimulatedWriteProbe implements WriteProbe.Connection {
           primary,
           QUERY_TIMEOUT,
           querySession ->
-              querySession.call(QUERY_TIMEOUT, server -> server.commits().waitEvent(label)));
+              querySession.call(QUERY_TIMEOUT, server -> server.commits().waitEvent(commitLabel)));
     }
 
     @Override
     public void cancel() throws NodeException, InterruptedException {
       cancelled = true;
-      ServerSession other = connections.open(primary);
-      other.call(QUERY_TIMEOUT, server -> server.commits().cancel(label));
-      other.close();
+      ServerSession cancelSession = connections.open(primary);
+      cancelSession.call(QUERY_TIMEOUT, server -> server.commits().cancel(commitLabel));
+      cancelSession.close();
     }
 
     @Override

@@ -15,7 +15,7 @@ public final class Fiber {
   private final SimulatedProcess process;
   private final String name;
   private final Semaphore runPermit = new Semaphore(0);
-  private final Promise<Boolean> end;
+  private final Promise<Boolean> completion;
   private boolean ended;
   private boolean interrupted;
   private long currentTicket;
@@ -25,7 +25,7 @@ public final class Fiber {
     this.scheduler = scheduler;
     this.process = process;
     this.name = name;
-    this.end = new Promise<>(process);
+    this.completion = new Promise<>(process);
     Thread.ofVirtual().name(name).start(() -> run(body));
   }
 
@@ -56,7 +56,7 @@ public final class Fiber {
     scheduler.switchToFiber(runPermit, name);
     process.setRunningFiber(null);
     if (ended) {
-      end.complete(true);
+      completion.complete(true);
       process.onFiberEnded(this, failure);
     }
   }
@@ -95,8 +95,8 @@ public final class Fiber {
 
   public void interrupt() {
     interrupted = true;
-    long ticket = currentTicket;
-    scheduler.at(scheduler.now(), () -> wake(ticket));
+    long wakeTicket = currentTicket;
+    scheduler.at(scheduler.now(), () -> wake(wakeTicket));
   }
 
   void markInterrupted() {
@@ -111,7 +111,7 @@ public final class Fiber {
   }
 
   public Promise<Boolean> end() {
-    return end;
+    return completion;
   }
 
   @Override

@@ -9,7 +9,7 @@ public final class Promise<T> {
   private final SimulatedProcess process;
   private @Nullable T value;
   private @Nullable Fiber waiter;
-  private long ticket;
+  private long wakeTicket;
 
   public Promise(SimulatedProcess process) {
     this.process = process;
@@ -23,7 +23,7 @@ public final class Promise<T> {
     value = result;
     Fiber fiber = waiter;
     if (fiber != null) {
-      long waitTicket = ticket;
+      long waitTicket = wakeTicket;
       process.scheduler().at(process.scheduler().now(), () -> fiber.wake(waitTicket));
     }
   }
@@ -54,8 +54,8 @@ public final class Promise<T> {
   private long registerWaiter() {
     Fiber fiber = process.currentFiber();
     waiter = fiber;
-    ticket = fiber.newTicket();
-    return ticket;
+    wakeTicket = fiber.newTicket();
+    return wakeTicket;
   }
 
   private void park(Fiber fiber) throws InterruptedException {

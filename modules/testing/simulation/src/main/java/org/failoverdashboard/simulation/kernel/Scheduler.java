@@ -16,13 +16,13 @@ public final class Scheduler {
   private record Event(long at, long order, Runnable action) implements Comparable<Event> {
     @Override
     public int compareTo(Event other) {
-      int byTime = Long.compare(at, other.at);
-      return byTime != 0 ? byTime : Long.compare(order, other.order);
+      int timeComparison = Long.compare(at, other.at);
+      return timeComparison != 0 ? timeComparison : Long.compare(order, other.order);
     }
   }
 
   /** In real time: a fiber that keeps the baton for so long waits for something outside. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
   private final PriorityQueue<Event> events = new PriorityQueue<>();
   private final Semaphore runPermit = new Semaphore(0);
@@ -81,7 +81,7 @@ public final class Scheduler {
     FutureTask<Boolean> eventLoop = new FutureTask<>(() -> runEvents(deadline, afterEach), true);
     Thread thread = Thread.ofVirtual().name("scheduler").start(eventLoop);
     try {
-      for (long lastEventCount = done(); !thread.join(TIMEOUT); lastEventCount = done()) {
+      for (long lastEventCount = done(); !thread.join(STALL_TIMEOUT); lastEventCount = done()) {
         if (done() == lastEventCount) {
           // The interrupted loop reports which fiber is blocked.
           thread.interrupt();
@@ -104,10 +104,10 @@ public final class Scheduler {
 
   private void runEvents(long deadline, Runnable afterEach) {
     while (!events.isEmpty() && events.peek().at() <= deadline) {
-      Event next = events.poll();
-      now = next.at();
+      Event nextEvent = events.poll();
+      now = nextEvent.at();
       processedEvents.incrementAndGet();
-      next.action().run();
+      nextEvent.action().run();
       afterEach.run();
     }
     now = Math.max(now, deadline);

@@ -65,8 +65,8 @@ public final class SimulatedProcess {
     }
     Fiber fiber = new Fiber(scheduler, this, name + "/" + taskName, body);
     fibers.add(fiber);
-    long ticket = fiber.newTicket();
-    scheduler.at(scheduler.now(), () -> fiber.wake(ticket));
+    long wakeTicket = fiber.newTicket();
+    scheduler.at(scheduler.now(), () -> fiber.wake(wakeTicket));
     return fiber;
   }
 

@@ -17,10 +17,10 @@ public final class HostNetwork {
   private record Link(String from, String to) {}
 
   private final Scheduler scheduler;
-  private final Map<Link, Duration> delays = new HashMap<>();
+  private final Map<Link, Duration> delayByLink = new HashMap<>();
   private final Set<Link> cutLinks = new HashSet<>();
-  private final Map<Link, Long> healedAt = new HashMap<>();
-  private final Map<Link, List<Runnable>> held = new HashMap<>();
+  private final Map<Link, Long> healedAtByLink = new HashMap<>();
+  private final Map<Link, List<Runnable>> heldByLink = new HashMap<>();
   private final Set<String> rejectingHosts = new HashSet<>();
   private Duration defaultDelay = Duration.ofMillis(1);
   private Duration jitter = Duration.ZERO;
@@ -37,8 +37,8 @@ public final class HostNetwork {
 
   /** The delay between two hosts, in both directions. */
   public void delay(String host, String other, Duration oneWayDelay) {
-    delays.put(new Link(host, other), oneWayDelay);
-    delays.put(new Link(other, host), oneWayDelay);
+    delayByLink.put(new Link(host, other), oneWayDelay);
+    delayByLink.put(new Link(other, host), oneWayDelay);
   }
 
   /** Every message takes up to so much longer. */
@@ -59,8 +59,8 @@ public final class HostNetwork {
   public void heal(String from, String to) {
     Link link = new Link(from, to);
     cutLinks.remove(link);
-    healedAt.put(link, scheduler.now());
-    List<Runnable> heldMessages = held.remove(link);
+    healedAtByLink.put(link, scheduler.now());
+    List<Runnable> heldMessages = heldByLink.remove(link);
     if (heldMessages != null) {
       heldMessages.forEach(message -> send(from, to, message));
     }
@@ -93,12 +93,12 @@ public final class HostNetwork {
   }
 
   private boolean isOpenSince(long since, Link link) {
-    return !cutLinks.contains(link) && healedAt.getOrDefault(link, Long.MIN_VALUE) <= since;
+    return !cutLinks.contains(link) && healedAtByLink.getOrDefault(link, Long.MIN_VALUE) <= since;
   }
 
   /** The host lost its power: what its kernel still held is gone. */
   public void forgetHeldBy(String host) {
-    held.keySet().removeIf(link -> link.from().equals(host));
+    heldByLink.keySet().removeIf(link -> link.from().equals(host));
   }
 
   /** Delivers it later; on the same host at once. */
@@ -109,14 +109,14 @@ public final class HostNetwork {
     }
     Link link = new Link(from, to);
     if (cutLinks.contains(link)) {
-      held.computeIfAbsent(link, key -> new ArrayList<>()).add(delivery);
+      heldByLink.computeIfAbsent(link, key -> new ArrayList<>()).add(delivery);
       return;
     }
     scheduler.afterNanos(
         transitNanos(link),
         () -> {
           if (cutLinks.contains(link)) {
-            held.computeIfAbsent(link, key -> new ArrayList<>()).add(delivery);
+            heldByLink.computeIfAbsent(link, key -> new ArrayList<>()).add(delivery);
           } else {
             delivery.run();
           }
@@ -124,7 +124,7 @@ public final class HostNetwork {
   }
 
   private long transitNanos(Link link) {
-    long baseNanos = delays.getOrDefault(link, defaultDelay).toNanos();
+    long baseNanos = delayByLink.getOrDefault(link, defaultDelay).toNanos();
     long maxJitterNanos = baseNanos / 10 + jitter.toNanos();
     long nanos = baseNanos + (maxJitterNanos > 0 ? scheduler.random().nextLong(maxJitterNanos) : 0);
     boolean retransmitted = lossRate > 0 && scheduler.random().nextDouble() < lossRate;

@@ -59,8 +59,8 @@ public final class AlteredSettings {
   }
 
   private void quiesce(String owner) {
-    SynchronousNames before = quiesced == null ? synchronous : quiesced.instead();
-    quiesced = new Quiesced(owner, before);
+    SynchronousNames originalNames = quiesced == null ? synchronous : quiesced.instead();
+    quiesced = new Quiesced(owner, originalNames);
     synchronous = SynchronousNames.blockingAllCommits(owner);
     readOnly = true;
   }

@@ -47,7 +47,7 @@ public final class PendingCommits {
       server.wal().append(walRecord);
     }
     unwritten.clear();
-    server.senders().send();
+    server.senders().sendNewWal();
     releaseReplicated();
   }
 

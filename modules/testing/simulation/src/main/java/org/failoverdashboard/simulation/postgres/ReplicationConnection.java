@@ -15,9 +15,9 @@ final class ReplicationConnection {
   private long lastReplyNanos;
 
   /** Negative before anything was. */
-  private long sentAt = -1;
+  private long sentAtNanos = -1;
 
-  private long roundTrip = -1;
+  private long roundTripNanos = -1;
 
   /**
    * @param initialRows how many rows the standby holds already
@@ -71,7 +71,7 @@ final class ReplicationConnection {
 
   /** In ns; negative before it was measured. */
   long roundTripNanos() {
-    return roundTrip;
+    return roundTripNanos;
   }
 
   /** Nothing is sent now: the standby has not answered yet, or something is on its way to it. */
@@ -82,7 +82,7 @@ final class ReplicationConnection {
   void markSent(int rowCount, long now) {
     sending = true;
     sentRows = rowCount;
-    sentAt = now;
+    sentAtNanos = now;
   }
 
   void markDelivered() {
@@ -93,8 +93,8 @@ final class ReplicationConnection {
     open = true;
     flushedRows = Math.max(flushedRows, rowCount);
     lastReplyNanos = now;
-    if (sentAt >= 0) {
-      roundTrip = now - sentAt;
+    if (sentAtNanos >= 0) {
+      roundTripNanos = now - sentAtNanos;
     }
   }
 }

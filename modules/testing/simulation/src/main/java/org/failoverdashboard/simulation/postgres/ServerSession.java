@@ -34,7 +34,7 @@ public final class ServerSession implements NodeMonitor.Session {
   private final HostNetwork network;
   private final SimulatedServer server;
   private final int serverGeneration;
-  private final Promise<NodeException> closed;
+  private final Promise<NodeException> closeReason;
   private @Nullable Runnable abandonAction;
   private NodeException.Exit exit = NodeException.Exit.NOT_SEEN;
 
@@ -44,7 +44,7 @@ public final class ServerSession implements NodeMonitor.Session {
     this.network = network;
     this.server = server;
     this.serverGeneration = serverGeneration;
-    this.closed = new Promise<>(process);
+    this.closeReason = new Promise<>(process);
   }
 
   /** Connects and signs in. */
@@ -118,7 +118,7 @@ public final class ServerSession implements NodeMonitor.Session {
     SlowStatement<Boolean> statement =
         (target, reply) ->
             target.commits().commit(label, false, success -> reply.accept(commitReply(success)));
-    return new Commit(send(statement));
+    return new Commit(sendStatement(statement));
   }
 
   private static Reply<Boolean> commitReply(boolean acknowledged) {
@@ -136,7 +136,7 @@ public final class ServerSession implements NodeMonitor.Session {
     }
   }
 
-  private <T> Promise<Reply<T>> send(SlowStatement<T> statement)
+  private <T> Promise<Reply<T>> sendStatement(SlowStatement<T> statement)
       throws NodeException, InterruptedException {
     process.call();
     if (network.rejects(server.name())) {
@@ -158,7 +158,7 @@ public final class ServerSession implements NodeMonitor.Session {
 
   private <T> T callSlowStatement(Duration timeout, SlowStatement<T> statement)
       throws NodeException, InterruptedException {
-    Promise<Reply<T>> pendingReply = send(statement);
+    Promise<Reply<T>> pendingReply = sendStatement(statement);
     Reply<T> reply = pendingReply.await(timeout).orElse(null);
     abandonAction = null;
     if (reply == null) {
@@ -175,7 +175,7 @@ public final class ServerSession implements NodeMonitor.Session {
   @Override
   public void awaitDisconnect(Duration timeout) throws NodeException, InterruptedException {
     failIfClosed();
-    closed.await(timeout);
+    closeReason.await(timeout);
     failIfClosed();
   }
 
@@ -196,7 +196,7 @@ public final class ServerSession implements NodeMonitor.Session {
   }
 
   private void onConnectionLost() {
-    closed.complete(connectionLostError());
+    closeReason.complete(connectionLostError());
     if (abandonAction != null) {
       abandonAction.run();
     }
@@ -204,16 +204,16 @@ public final class ServerSession implements NodeMonitor.Session {
 
   @Override
   public void close() {
-    closed.complete(connectionLostError());
+    closeReason.complete(connectionLostError());
     server.detach(this);
   }
 
   public boolean open() {
-    return !closed.done();
+    return !closeReason.done();
   }
 
   private void failIfClosed() throws NodeException {
-    if (closed.done()) {
+    if (closeReason.done()) {
       throw connectionLostError();
     }
   }

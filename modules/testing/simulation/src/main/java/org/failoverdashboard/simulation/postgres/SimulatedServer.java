@@ -184,8 +184,8 @@ public final class SimulatedServer {
   }
 
   private void authenticate(Consumer<Reply<Integer>> reply) {
-    FailureKind reason = rejectionKind;
-    reply.accept(reason == null ? new Reply.Result<>(generation) : refusal(reason));
+    FailureKind rejection = rejectionKind;
+    reply.accept(rejection == null ? new Reply.Result<>(generation) : refusal(rejection));
   }
 
   private Reply<Integer> refusal(FailureKind kind) {
@@ -385,7 +385,7 @@ public final class SimulatedServer {
     wal.startNewTimeline();
     wal.append(serverEventListener.newRow(this, "end of recovery"));
     serverEventListener.promoted(this);
-    senders.send();
+    senders.sendNewWal();
   }
 
   /**
@@ -399,7 +399,7 @@ public final class SimulatedServer {
       throw new NodeException(FailureKind.ERROR, name + " takes no writes");
     }
     wal.append(serverEventListener.newRow(this, label));
-    senders.send();
+    senders.sendNewWal();
     return settings.synchronous().count() > 0;
   }
 
@@ -414,7 +414,7 @@ public final class SimulatedServer {
       throw new NodeException(FailureKind.ERROR, name + " writes nothing");
     }
     wal.append(serverEventListener.newRow(this, label));
-    senders.send();
+    senders.sendNewWal();
     return position();
   }
 

@@ -15,7 +15,7 @@ public final class SimulatedWalReceiver {
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
   /** PostgreSQL's own default of {@code wal_receiver_timeout} (manual, 19.6.3). */
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
   private static final Instant START_TIME = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -27,14 +27,14 @@ public final class SimulatedWalReceiver {
   /** What the startup process has read of the settings: it heeds a reload a moment later. */
   private String upstream = "";
 
-  private Duration timeout = TIMEOUT;
+  private Duration timeout = DEFAULT_TIMEOUT;
 
   private boolean connecting;
   private long lastMessageNanos;
   private boolean keepaliveRequested;
   private long streamingSince;
   private long nextAttemptNanos;
-  private int attempt;
+  private int latestAttemptId;
 
   SimulatedWalReceiver(SimulatedServer server, Scheduler scheduler, HostNetwork network) {
     this.server = server;
@@ -72,10 +72,10 @@ public final class SimulatedWalReceiver {
   }
 
   private Duration readTimeout() {
-    String setting = server.settings().receiverTimeout();
-    return setting == null
-        ? TIMEOUT
-        : Duration.of(Long.parseLong(setting.replace("us", "")), ChronoUnit.MICROS);
+    String timeoutSetting = server.settings().receiverTimeout();
+    return timeoutSetting == null
+        ? DEFAULT_TIMEOUT
+        : Duration.of(Long.parseLong(timeoutSetting.replace("us", "")), ChronoUnit.MICROS);
   }
 
   private void connect() {
@@ -84,7 +84,7 @@ public final class SimulatedWalReceiver {
     }
     connecting = true;
     nextAttemptNanos = scheduler.now() + RETRY_INTERVAL.toNanos();
-    int attemptId = ++attempt;
+    int attemptId = ++latestAttemptId;
     int generation = server.generation();
     SimulatedServer primary = server.eventListener().server(upstream);
     network.send(
@@ -103,11 +103,11 @@ public final class SimulatedWalReceiver {
   }
 
   private void onAttemptFailed(int attemptId) {
-    connecting = connecting && attempt != attemptId;
+    connecting = connecting && latestAttemptId != attemptId;
   }
 
   void onConnected(ReplicationConnection newConnection, int attemptId) {
-    if (!server.isRecovering() || connection != null || attempt != attemptId) {
+    if (!server.isRecovering() || connection != null || latestAttemptId != attemptId) {
       sendDisconnect(newConnection);
       return;
     }
@@ -115,7 +115,7 @@ public final class SimulatedWalReceiver {
     connection = newConnection;
     streamingSince = scheduler.now();
     onMessage(newConnection);
-    acknowledge(newConnection);
+    acknowledgeFlush(newConnection);
   }
 
   void onRowsReceived(ReplicationConnection from, int first, List<WalRecord> rows) {
@@ -128,8 +128,8 @@ public final class SimulatedWalReceiver {
     }
     server.wal().receive(first, rows);
     onMessage(from);
-    acknowledge(from);
-    server.senders().send();
+    acknowledgeFlush(from);
+    server.senders().sendNewWal();
   }
 
   void onMessage(ReplicationConnection from) {
@@ -139,7 +139,7 @@ public final class SimulatedWalReceiver {
     }
   }
 
-  private void acknowledge(ReplicationConnection to) {
+  private void acknowledgeFlush(ReplicationConnection to) {
     int flushedRows = server.wal().size();
     to.sendToSender(senders -> senders.onReply(to, flushedRows));
   }
@@ -153,7 +153,7 @@ public final class SimulatedWalReceiver {
 
   /** Ends the stream, if there is one; the other side is told. */
   void stop() {
-    attempt++;
+    latestAttemptId++;
     connecting = false;
     ReplicationConnection closedConnection = connection;
     connection = null;
@@ -169,7 +169,7 @@ public final class SimulatedWalReceiver {
   void clearConnection() {
     connection = null;
     connecting = false;
-    attempt++;
+    latestAttemptId++;
   }
 
   /** Asks for a sign of life after half of its timeout, and gives up after all of it. */

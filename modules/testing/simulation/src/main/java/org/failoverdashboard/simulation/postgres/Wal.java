@@ -48,16 +48,16 @@ final class Wal {
 
   /** As the file of the timeline's history has it: a line for each that was left. */
   String history() {
-    StringBuilder lines = new StringBuilder();
+    StringBuilder historyLines = new StringBuilder();
     int before = 1;
     for (int index = 0; index < rows.size(); index++) {
       int rowTimeline = rows.get(index).timeline();
       if (rowTimeline != before) {
-        lines.append("%d\t%s\tno recovery target specified\n".formatted(before, lsn(index)));
+        historyLines.append("%d\t%s\tno recovery target specified\n".formatted(before, lsn(index)));
         before = rowTimeline;
       }
     }
-    return lines.toString();
+    return historyLines.toString();
   }
 
   /** Loses its last rows. */

@@ -41,15 +41,15 @@ public final class WalSenders {
   }
 
   /** Sends what is new to everybody. */
-  void send() {
-    List.copyOf(connections).forEach(this::send);
+  void sendNewWal() {
+    List.copyOf(connections).forEach(this::sendNewWal);
   }
 
-  private void send(ReplicationConnection connection) {
+  private void sendNewWal(ReplicationConnection connection) {
     if (connection.isBusy() || connection.sentRows() == server.wal().size() || !server.works()) {
       return;
     }
-    deliver(connection);
+    deliverWal(connection);
   }
 
   /** Also what the receiver has already, when it asks for a sign of life. */
@@ -59,9 +59,9 @@ public final class WalSenders {
     }
   }
 
-  private void deliver(ReplicationConnection connection) {
-    int from = connection.sentRows();
-    List<WalRecord> rows = server.wal().recordsFrom(from);
+  private void deliverWal(ReplicationConnection connection) {
+    int firstUnsentRow = connection.sentRows();
+    List<WalRecord> rows = server.wal().recordsFrom(firstUnsentRow);
     SimulatedServer standby = connection.receiver();
     connection.markSent(server.wal().size(), scheduler.now());
     network.send(
@@ -71,10 +71,10 @@ public final class WalSenders {
           connection.markDelivered();
           standby.arrive(
               connection.receiverGeneration(),
-              () -> standby.receiver().onRowsReceived(connection, from, rows),
+              () -> standby.receiver().onRowsReceived(connection, firstUnsentRow, rows),
               () -> {});
           if (connections.contains(connection)) {
-            send(connection);
+            sendNewWal(connection);
           }
         });
   }
@@ -86,7 +86,7 @@ public final class WalSenders {
     }
     connection.recordReply(flushedRows, scheduler.now());
     server.commits().releaseReplicated();
-    send(connection);
+    sendNewWal(connection);
   }
 
   void removeConnection(ReplicationConnection connection) {
@@ -94,8 +94,8 @@ public final class WalSenders {
   }
 
   void tick() {
-    long limit = scheduler.now() - SENDER_TIMEOUT.toNanos();
-    connections.removeIf(connection -> connection.lastReplyNanos() < limit);
+    long cutoffNanos = scheduler.now() - SENDER_TIMEOUT.toNanos();
+    connections.removeIf(connection -> connection.lastReplyNanos() < cutoffNanos);
   }
 
   /** The kernel closes the connections of a killed server. */

@@ -19,9 +19,9 @@ enum Fault {
   RESTART(stopServer("shut down:", SimulatedServer::shutDown)),
   FIREWALL_REJECT((simulationRun, about) -> simulationRun.reject(about.node())),
   SHORT_OUTAGE((simulationRun, about) -> {
-    Runnable heal =
+    Runnable healNetwork =
         about.isolate(simulationRun, "briefly isolated:", simulationRun.othersThan(about.node()));
-    simulationRun.scheduler().after(about.recovery().dividedBy(2), heal);
+    simulationRun.scheduler().after(about.recovery().dividedBy(2), healNetwork);
     return () -> {};
   }),
   /** Only in a healthy cluster: the loss of a volume that has the only copy cannot be survived. */
@@ -35,7 +35,7 @@ enum Fault {
     return () -> {};
   }),
   POWER_OFF(stopServer("without power:", SimulatedServer::powerOff)),
-  HANG(onServer("hangs:", SimulatedServer::hang, SimulatedServer::thaw)),
+  HANG(serverFault("hangs:", SimulatedServer::hang, SimulatedServer::thaw)),
 
   CUT((simulationRun, about) -> {
     simulationRun.fault(
@@ -125,9 +125,9 @@ enum Fault {
   }),
 
   DISK_WEDGED(
-      onServer("disk wedged:", server -> server.wedge(true), server -> server.wedge(false))),
+      serverFault("disk wedged:", server -> server.wedge(true), server -> server.wedge(false))),
   REPLAY_PAUSED(
-      onServer(
+      serverFault(
           "replay paused:",
           server -> server.pauseReplay(true),
           server -> server.pauseReplay(false))),
@@ -170,7 +170,7 @@ enum Fault {
   }),
 
   WAIT_CANCELLED(
-      onServer(
+      serverFault(
           "a wait for synchronous standbys is cancelled:",
           server -> server.commits().cancelOldest(),
           _ -> {}));
@@ -192,11 +192,11 @@ enum Fault {
       List<String> names = spec.names();
       boolean primary = random.nextInt(3) > 0;
       String node = primary ? names.getFirst() : names.get(random.nextInt(names.size()));
-      String other = names.get(random.nextInt(names.size()));
+      String otherNode = names.get(random.nextInt(names.size()));
       return new About(
           spec,
           node,
-          other.equals(node) ? names.getLast() : other,
+          otherNode.equals(node) ? names.getLast() : otherNode,
           random.nextInt(draw.observers()),
           random.nextBoolean(),
           Duration.ofMillis(
@@ -247,7 +247,7 @@ enum Fault {
     return injector.in(simulationRun, about);
   }
 
-  private static Injector onServer(
+  private static Injector serverFault(
       String description, Consumer<SimulatedServer> inject, Consumer<SimulatedServer> clear) {
     return (simulationRun, about) -> {
       SimulatedServer server = simulationRun.server(about.node());
@@ -258,7 +258,7 @@ enum Fault {
 
   private static Injector stopServer(String description, Consumer<SimulatedServer> stop) {
     return (simulationRun, about) ->
-        onServer(description, stop, server -> server.start(about.recovery()))
+        serverFault(description, stop, server -> server.start(about.recovery()))
             .in(simulationRun, about);
   }
 

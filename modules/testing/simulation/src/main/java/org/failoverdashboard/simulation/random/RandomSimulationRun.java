@@ -132,9 +132,9 @@ public final class RandomSimulationRun {
     Fault.Draw draw = new Fault.Draw(spec.clusters(), spec.observers());
     if (random.nextInt(3) == 0) {
       ClusterSpec cluster = draw.randomCluster(random);
-      boolean local = random.nextBoolean();
-      String server = cluster.names().getFirst();
-      simulationRun.stubbornClient(local ? server : "stubborn client", server);
+      boolean clientIsLocal = random.nextBoolean();
+      String serverName = cluster.names().getFirst();
+      simulationRun.stubbornClient(clientIsLocal ? serverName : "stubborn client", serverName);
     }
     planOperations(simulationRun, draw);
     int faultCount = random.nextInt(10) == 0 ? 0 : random.nextInt(1, 7);
@@ -155,15 +155,15 @@ public final class RandomSimulationRun {
     for (int i = operationRandom.nextInt(1, 4); i > 0; i--) {
       ClusterSpec cluster = draw.randomCluster(operationRandom);
       List<String> names = cluster.names();
-      String target =
+      String targetNode =
           operationRandom.nextBoolean() ? null : names.get(operationRandom.nextInt(names.size()));
       boolean switchover = operationRandom.nextInt(4) > 0;
       Duration requestTime = WARM_UP_DURATION.plusMillis(operationRandom.nextInt(8_000));
-      Runnable request =
+      Runnable submitRequest =
           switchover
-              ? () -> simulationRun.switchOver(cluster, target)
-              : () -> simulationRun.failOver(cluster, target, Set.of());
-      simulationRun.scheduler().after(requestTime, request);
+              ? () -> simulationRun.switchOver(cluster, targetNode)
+              : () -> simulationRun.failOver(cluster, targetNode, Set.of());
+      simulationRun.scheduler().after(requestTime, submitRequest);
     }
   }
 
@@ -193,18 +193,18 @@ public final class RandomSimulationRun {
   }
 
   private void injectFault(SimulationRun simulationRun, Fault fault, About about) {
-    Runnable end = fault.inject(simulationRun, about);
-    boolean[] ended = {false};
-    Runnable endOnce =
+    Runnable clearFault = fault.inject(simulationRun, about);
+    boolean[] faultCleared = {false};
+    Runnable clearFaultOnce =
         () -> {
-          if (!ended[0]) {
-            ended[0] = true;
+          if (!faultCleared[0]) {
+            faultCleared[0] = true;
             simulationRun.trace().add("MENDED", fault.name());
-            end.run();
+            clearFault.run();
           }
         };
-    recoveryActions.add(endOnce);
-    simulationRun.scheduler().after(about.lasts(), endOnce);
+    recoveryActions.add(clearFaultOnce);
+    simulationRun.scheduler().after(about.lasts(), clearFaultOnce);
   }
 
   private void clearFaults(SimulationRun simulationRun) {

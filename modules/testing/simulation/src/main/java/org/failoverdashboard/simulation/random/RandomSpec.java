@@ -23,28 +23,28 @@ final class RandomSpec {
 
   static SimulationRunSpec draw(long seed, SplittableRandom random) {
     int instanceCount = random.nextInt(1, 4);
-    int clusters = random.nextInt(8) == 0 ? random.nextInt(3, 7) : 1;
+    int clusterCount = random.nextInt(8) == 0 ? random.nextInt(3, 7) : 1;
     List<ClusterSpec> specs = new ArrayList<>();
-    for (int i = 0; i < clusters; i++) {
+    for (int i = 0; i < clusterCount; i++) {
       specs.add(randomCluster(CLUSTER_NAMES.get(i), instanceCount, random));
     }
-    Duration delay = Duration.ofMillis(pick(random, 0, 1, 1, 2, 10, 40));
+    Duration networkDelay = Duration.ofMillis(pick(random, 0, 1, 1, 2, 10, 40));
     Duration jitter = Duration.ofMillis(pick(random, 0, 0, 1, 5, 50));
-    return new SimulationRunSpec(seed, specs, instanceCount, delay, jitter);
+    return new SimulationRunSpec(seed, specs, instanceCount, networkDelay, jitter);
   }
 
   private static ClusterSpec randomCluster(
       String name, int instanceCount, SplittableRandom random) {
     int nodeCount = pick(random, 2, 3, 3, 3, 3, 4, 5);
-    List<String> names = new ArrayList<>();
+    List<String> nodeNames = new ArrayList<>();
     for (int i = 1; i <= nodeCount; i++) {
-      names.add(name + "-" + i);
+      nodeNames.add(name + "-" + i);
     }
     SynchronousNames synchronous =
         switch (random.nextInt(6)) {
-          case 0, 1, 2 -> SynchronousNames.any(1, names);
-          case 3 -> SynchronousNames.any(Math.min(2, nodeCount - 1), names);
-          case 4 -> SynchronousNames.first(1, names);
+          case 0, 1, 2 -> SynchronousNames.any(1, nodeNames);
+          case 3 -> SynchronousNames.any(Math.min(2, nodeCount - 1), nodeNames);
+          case 4 -> SynchronousNames.first(1, nodeNames);
           default -> SynchronousNames.NONE;
         };
     boolean lossAllowed = synchronous.count() == 0 && random.nextBoolean();

@@ -10,21 +10,21 @@ public final class SimulationBatch {
   /** So many failing worlds are enough to look at. */
   private static final int MAX_FAILURES = 5;
 
-  private final long from;
-  private final int count;
-  private final AtomicLong next;
+  private final long firstSeed;
+  private final int seedCount;
+  private final AtomicLong nextSeed;
   private final SimulationStats simulationStats = new SimulationStats();
   private final List<RandomSimulationRun.FailedWorld> failed = new ArrayList<>();
 
-  private SimulationBatch(long from, int count) {
-    this.from = from;
-    this.count = count;
-    this.next = new AtomicLong(from);
+  private SimulationBatch(long firstSeed, int seedCount) {
+    this.firstSeed = firstSeed;
+    this.seedCount = seedCount;
+    this.nextSeed = new AtomicLong(firstSeed);
   }
 
-  /** Those of the seeds {@code from}, {@code from + 1} and so on. */
-  public static SimulationBatch run(long from, int count) throws InterruptedException {
-    SimulationBatch batch = new SimulationBatch(from, count);
+  /** Those of the seeds {@code firstSeed}, {@code from + 1} and so on. */
+  public static SimulationBatch run(long firstSeed, int seedCount) throws InterruptedException {
+    SimulationBatch batch = new SimulationBatch(firstSeed, seedCount);
     List<Thread> runners = new ArrayList<>();
     for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
       runners.add(Thread.ofVirtual().start(batch::runRemainingSeeds));
@@ -37,8 +37,8 @@ public final class SimulationBatch {
 
   private void runRemainingSeeds() {
     while (true) {
-      long seed = next.getAndIncrement();
-      if (seed >= from + count || failed().size() >= MAX_FAILURES) {
+      long seed = nextSeed.getAndIncrement();
+      if (seed >= firstSeed + seedCount || failed().size() >= MAX_FAILURES) {
         return;
       }
       try {

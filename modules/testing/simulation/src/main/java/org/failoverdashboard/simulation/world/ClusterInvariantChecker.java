@@ -46,7 +46,7 @@ final class ClusterInvariantChecker {
   private @Nullable NodeId publishedPrimary;
 
   private long promotedInTerm;
-  private boolean switchover;
+  private boolean inSwitchover;
   private boolean faultInjected;
   private boolean changedManually;
   private boolean refusalReported;
@@ -110,7 +110,7 @@ final class ClusterInvariantChecker {
 
   /** The latest term was claimed by a switchover. */
   boolean isSwitchover() {
-    return switchover;
+    return inSwitchover;
   }
 
   /**
@@ -169,11 +169,11 @@ final class ClusterInvariantChecker {
       throw new InvariantViolation(
           "one-failover", "term " + newTerm + " began before the last had ended");
     }
-    switchover = rule.equals(SWITCHOVER_RULE);
+    inSwitchover = rule.equals(SWITCHOVER_RULE);
     if (rule.isBlank()) {
       throw new InvariantViolation("rule-named", "term " + newTerm + " has no rule");
     }
-    SimulatedServer oldPrimary = actual.server(name(preFailoverTopology.oldPrimary()));
+    SimulatedServer oldPrimary = actual.server(nodeName(preFailoverTopology.oldPrimary()));
     String witness =
         needsProof(preFailoverTopology) ? actual.findWitness(oldPrimary, instanceName) : "";
     if (!witness.isEmpty()) {
@@ -185,12 +185,12 @@ final class ClusterInvariantChecker {
   }
 
   private boolean needsProof(PreFailoverTopology preFailoverTopology) {
-    return !switchover && !preFailoverTopology.isOverridden("not-proved");
+    return !inSwitchover && !preFailoverTopology.isOverridden("not-proved");
   }
 
   void onPublished(Cluster cluster, NodeId primary, String reason) {
-    requireFaultInjected(name(primary) + " was " + reason);
-    SimulatedServer server = actual.server(name(primary));
+    requireFaultInjected(nodeName(primary) + " was " + reason);
+    SimulatedServer server = actual.server(nodeName(primary));
     if (!changedManually && !acknowledged.stream().allMatch(commit -> commit.isStoredOn(server))) {
       throw new InvariantViolation("followed", server.name() + " lacks rows, and was " + reason);
     }
@@ -203,7 +203,7 @@ final class ClusterInvariantChecker {
 
   void onStepTaken(FailoverStep step, SimulatedServer server) {
     requireFaultInjected(step + " was done to " + server.name());
-    Node node = node(server);
+    Node node = recordedNode(server);
     boolean releasesPrimary = step == FailoverStep.RELEASE && node.id().equals(publishedPrimary);
     if (!releasesPrimary && !actual.hasIntent(step, node.id())) {
       throw new InvariantViolation(
@@ -215,7 +215,7 @@ final class ClusterInvariantChecker {
   void onFenced(SimulatedServer server) {
     requireFaultInjected(server.name() + " was fenced");
     requireNotInMaintenance("fencing", server);
-    Node node = node(server);
+    Node node = recordedNode(server);
     if (!actual.hasIntent(FailoverStep.FENCE, node.id())) {
       throw new InvariantViolation(
           "intent-first", "fencing of " + server.name() + " was never intended");
@@ -235,7 +235,7 @@ final class ClusterInvariantChecker {
   void onRejoinStarted(SimulatedServer server) {
     requireFaultInjected(server.name() + " is made a standby");
     restoredServers.remove(server);
-    boolean primary = node(server).id().equals(actual.recordedCluster().primary());
+    boolean primary = recordedNode(server).id().equals(actual.recordedCluster().primary());
     if (primary && server == lastPromoted && server.takesWrites()) {
       throw new InvariantViolation(
           "primary-kept", "the primary " + server.name() + " was made a standby");
@@ -243,7 +243,7 @@ final class ClusterInvariantChecker {
   }
 
   private void requireNotInMaintenance(String action, SimulatedServer server) {
-    if (node(server).maintenance()) {
+    if (recordedNode(server).maintenance()) {
       throw new InvariantViolation(
           "maintenance", action + " of " + server.name() + ", which is maintained");
     }
@@ -255,7 +255,7 @@ final class ClusterInvariantChecker {
       return;
     }
     requireNotInMaintenance("promotion", server);
-    if (node(server).promotion() == Promotion.NEVER) {
+    if (recordedNode(server).promotion() == Promotion.NEVER) {
       throw new InvariantViolation("never-promote", server.name() + " is promoted");
     }
     if (promotedInTerm == term
@@ -269,7 +269,7 @@ final class ClusterInvariantChecker {
     if (spec.synchronous().count() == 0
         && !spec.cluster().policy().managesSynchronousStandbys()
         && spec.cluster().policy().maxLossBytes() == 0
-        && !switchover
+        && !inSwitchover
         && !changedManually) {
       throw new InvariantViolation(
           "loss", server.name() + " is promoted, and nothing says what is lost");
@@ -315,7 +315,7 @@ final class ClusterInvariantChecker {
   }
 
   /** As the records have it now: an operator may have changed it. */
-  private Node node(SimulatedServer server) {
+  private Node recordedNode(SimulatedServer server) {
     return actual
         .recordedCluster()
         .node(server.name())
@@ -323,7 +323,7 @@ final class ClusterInvariantChecker {
         .orElseThrow();
   }
 
-  private String name(NodeId id) {
+  private String nodeName(NodeId id) {
     return spec.cluster().node(id).map(Node::name).orElseThrow();
   }
 }

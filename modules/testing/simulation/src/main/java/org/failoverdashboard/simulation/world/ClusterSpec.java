@@ -26,14 +26,14 @@ public record ClusterSpec(Cluster cluster, SynchronousNames synchronous) {
   public static ClusterSpec of(
       String name, int nodeCount, SynchronousNames synchronous, Policy policy) {
     List<Node> nodes =
-        IntStream.rangeClosed(1, nodeCount).mapToObj(i -> node(name + "-" + i)).toList();
+        IntStream.rangeClosed(1, nodeCount).mapToObj(i -> createNode(name + "-" + i)).toList();
     Cluster cluster =
         new Cluster(
             new ClusterId(id(name)), name, policy, nodes, 1, nodes.getFirst().id(), false, 1);
     return new ClusterSpec(cluster, synchronous);
   }
 
-  private static Node node(String name) {
+  private static Node createNode(String name) {
     HostPort address = new HostPort(name, 5432);
     return new Node(
         new NodeId(id(name)),

@@ -59,20 +59,20 @@ public enum FinalState {
   private static void requireStreaming(SimulationRun run, ClusterInvariantChecker cluster) {
     SimulatedServer primary = run.published(cluster.spec());
     boolean allowsLoss = cluster.spec().cluster().policy().maxLossBytes() > 0;
-    for (String name : cluster.spec().names()) {
-      SimulatedServer server = run.server(name);
+    for (String nodeName : cluster.spec().names()) {
+      SimulatedServer server = run.server(nodeName);
       boolean inMaintenance =
-          run.recorded(cluster.spec()).node(name).filter(Node::maintenance).isPresent();
-      boolean exempt =
+          run.recorded(cluster.spec()).node(nodeName).filter(Node::maintenance).isPresent();
+      boolean exemptFromStreaming =
           inMaintenance
               || cluster.wasChangedManually()
-              || (allowsLoss && run.isLeftToOperator(name));
+              || (allowsLoss && run.isLeftToOperator(nodeName));
       if (server != primary
-          && !exempt
+          && !exemptFromStreaming
           && !(server.standby() && server.receiver().streamsFrom(primary))) {
         throw new InvariantViolation(
             "streams-again",
-            name + " does not stream from " + primary.name() + " after all faults have ended");
+            nodeName + " does not stream from " + primary.name() + " after all faults have ended");
       }
     }
   }

@@ -4,15 +4,15 @@ package org.failoverdashboard.simulation.world;
 public final class InvariantViolation extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final String invariant;
+  private final String invariantName;
 
-  InvariantViolation(String invariant, String detail) {
-    super(invariant + ": " + detail);
-    this.invariant = invariant;
+  InvariantViolation(String invariantName, String detail) {
+    super(invariantName + ": " + detail);
+    this.invariantName = invariantName;
   }
 
   /** Its name. */
   public String invariant() {
-    return invariant;
+    return invariantName;
   }
 }

@@ -10,15 +10,15 @@ import org.failoverdashboard.simulation.postgres.SimulatedServer;
  * cancelled commit waits as failures.
  */
 final class SimulatedClient {
-  private static final long TIMEOUT = 2_000_000_000L;
+  private static final long TIMEOUT_NANOS = 2_000_000_000L;
 
   private final String host;
   private final Scheduler scheduler;
   private final HostNetwork network;
-  private final Supplier<SimulatedServer> target;
+  private final Supplier<SimulatedServer> targetServer;
   private final long pauseNanos;
   private final boolean forceWrite;
-  private int number;
+  private int lastWriteNumber;
 
   /**
    * @param host where it runs
@@ -29,13 +29,13 @@ final class SimulatedClient {
       String host,
       Scheduler scheduler,
       HostNetwork network,
-      Supplier<SimulatedServer> target,
+      Supplier<SimulatedServer> targetServer,
       long pauseNanos,
       boolean forceWrite) {
     this.host = host;
     this.scheduler = scheduler;
     this.network = network;
-    this.target = target;
+    this.targetServer = targetServer;
     this.pauseNanos = pauseNanos;
     this.forceWrite = forceWrite;
   }
@@ -45,12 +45,12 @@ final class SimulatedClient {
   }
 
   private void write() {
-    int writeNumber = ++number;
-    SimulatedServer server = target.get();
+    int writeNumber = ++lastWriteNumber;
+    SimulatedServer server = targetServer.get();
     Runnable respond = () -> network.send(server.name(), host, () -> onResponse(writeNumber));
-    Runnable commit = () -> server.commits().commit(host, forceWrite, _ -> respond.run());
-    network.send(host, server.name(), () -> server.arrive(server.generation(), commit, respond));
-    scheduler.afterNanos(TIMEOUT, () -> writeNext(writeNumber));
+    Runnable commitRow = () -> server.commits().commit(host, forceWrite, _ -> respond.run());
+    network.send(host, server.name(), () -> server.arrive(server.generation(), commitRow, respond));
+    scheduler.afterNanos(TIMEOUT_NANOS, () -> writeNext(writeNumber));
   }
 
   private void onResponse(int writeNumber) {
@@ -58,7 +58,7 @@ final class SimulatedClient {
   }
 
   private void writeNext(int after) {
-    if (after == number) {
+    if (after == lastWriteNumber) {
       write();
     }
   }

@@ -62,11 +62,11 @@ public final class SimulationRun
   private final SimulationStats simulationStats = new SimulationStats();
   private final TimedInvariantChecker invariantChecker;
   private final DisabledSafeguard disabledSafeguard;
-  private Consumer<DomainEvent> listener = event -> {};
+  private Consumer<DomainEvent> eventListener = event -> {};
   private Consumer<SimulatedServer> onNextPromotion = server -> {};
   private long controlClockOffset;
-  private long rows;
-  private final Set<String> leftToOperator = new HashSet<>();
+  private long lastRowId;
+  private final Set<String> nodesLeftToOperator = new HashSet<>();
   private boolean rejoinEnabled = true;
   private boolean operationRequested;
 
@@ -99,18 +99,18 @@ public final class SimulationRun
 
   private void createCluster(ClusterSpec spec) {
     tables.add(spec.cluster());
-    for (String name : spec.names()) {
+    for (String nodeName : spec.names()) {
       SimulatedServer server =
-          new SimulatedServer(name, spec.cluster().id().toString(), scheduler, network, this);
+          new SimulatedServer(nodeName, spec.cluster().id().toString(), scheduler, network, this);
       server.settings().synchronous(spec.synchronous());
-      servers.put(name, server);
+      servers.put(nodeName, server);
     }
     SimulatedServer primary = server(spec.names().getFirst());
-    spec.names().stream().skip(1).forEach(name -> server(name).beginAsStandbyOf(primary));
+    spec.names().stream().skip(1).forEach(nodeName -> server(nodeName).beginAsStandbyOf(primary));
     ClusterInvariantChecker checker =
         new ClusterInvariantChecker(spec, new ActualClusterState(this, spec));
     checkers.add(checker);
-    spec.names().forEach(name -> checkersByNode.put(name, checker));
+    spec.names().forEach(nodeName -> checkersByNode.put(nodeName, checker));
     client(spec, "client of " + spec.cluster().name());
   }
 
@@ -320,11 +320,11 @@ public final class SimulationRun
     }
     trace.add("ORDERED", kind + " of " + spec.cluster().name() + " to " + target + " " + overrides);
     NodeId node = target == null ? null : nodeId(spec, target);
-    UUID id = new UUID(scheduler.random().nextLong(), scheduler.random().nextLong());
+    UUID operationId = new UUID(scheduler.random().nextLong(), scheduler.random().nextLong());
     Actor operator = Actor.person("operator");
     tables.order(
         new PendingOperation(
-            id, spec.cluster().id(), kind, node, overrides, operator, "it is ordered"));
+            operationId, spec.cluster().id(), kind, node, overrides, operator, "it is ordered"));
   }
 
   private NodeId nodeId(ClusterSpec spec, String name) {
@@ -343,8 +343,8 @@ public final class SimulationRun
 
   /** Regions that may fail together, as the inventory says. */
   public void failureDomain(String name, String... regionCodes) {
-    for (String code : regionCodes) {
-      regions.add(new Region(code, code, 0, 0, name, List.of(), 1));
+    for (String regionCode : regionCodes) {
+      regions.add(new Region(regionCode, regionCode, 0, 0, name, List.of(), 1));
     }
   }
 
@@ -412,12 +412,12 @@ public final class SimulationRun
   }
 
   public void listen(Consumer<DomainEvent> to) {
-    listener = to;
+    eventListener = to;
   }
 
   /** What happens once, in the moment in which a promotion begins. */
-  public void onPromotion(Consumer<SimulatedServer> action) {
-    onNextPromotion = action;
+  public void onPromotion(Consumer<SimulatedServer> promotionAction) {
+    onNextPromotion = promotionAction;
   }
 
   /** From now on nobody makes an old primary a standby. */
@@ -432,7 +432,7 @@ public final class SimulationRun
 
   /** Whether an event has asked an operator to rebuild the node. */
   boolean isLeftToOperator(String node) {
-    return leftToOperator.contains(node);
+    return nodesLeftToOperator.contains(node);
   }
 
   boolean isRejoinEnabled() {
@@ -491,7 +491,7 @@ public final class SimulationRun
   private void onEvent(DomainEvent event) {
     simulationStats.recordEvent(event);
     if (event.type().equals("node.rejoin_needed")) {
-      leftToOperator.add(String.valueOf(event.payload().get("node")));
+      nodesLeftToOperator.add(String.valueOf(event.payload().get("node")));
     }
     if (event.type().endsWith(".blocked")) {
       checkers.stream()
@@ -500,12 +500,12 @@ public final class SimulationRun
           .forEach(ClusterInvariantChecker::markRefusalReported);
     }
     trace.add(event.actor().name(), event.type() + ": " + event.reason());
-    listener.accept(event);
+    eventListener.accept(event);
   }
 
   @Override
   public WalRecord newRow(SimulatedServer server, String label) {
-    return server.newRow(++rows, label);
+    return server.newRow(++lastRowId, label);
   }
 
   @Override
@@ -517,9 +517,9 @@ public final class SimulationRun
   public void promotionBegins(SimulatedServer server, String reason) {
     trace.add(server.name(), "is promoted, " + reason);
     checkerFor(server.name()).onPromotionStarted(server, reason.equals(MANUAL_REASON));
-    Consumer<SimulatedServer> action = onNextPromotion;
+    Consumer<SimulatedServer> promotionAction = onNextPromotion;
     onNextPromotion = ignored -> {};
-    scheduler.at(scheduler.now(), () -> action.accept(server));
+    scheduler.at(scheduler.now(), () -> promotionAction.accept(server));
   }
 
   @Override

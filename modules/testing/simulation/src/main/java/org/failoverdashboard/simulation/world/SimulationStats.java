@@ -8,7 +8,7 @@ import org.failoverdashboard.common.events.DomainEvent;
 /** Counts events in one or more simulation runs. */
 public final class SimulationStats {
   private long runCount;
-  private long events;
+  private long totalEvents;
   private long claimCount;
   private long acknowledgedRows;
   private long lostRows;
@@ -42,7 +42,7 @@ public final class SimulationStats {
 
   public void world(long eventCount, SimulationRun simulationRun) {
     runCount++;
-    events += eventCount;
+    totalEvents += eventCount;
     for (ClusterInvariantChecker checker : simulationRun.checkers()) {
       acknowledgedRows += checker.acknowledgedRows();
       lostRows += checker.lostRows();
@@ -52,7 +52,7 @@ public final class SimulationStats {
 
   public synchronized void add(SimulationStats other) {
     runCount += other.runCount;
-    events += other.events;
+    totalEvents += other.totalEvents;
     claimCount += other.claimCount;
     acknowledgedRows += other.acknowledgedRows;
     lostRows += other.lostRows;
@@ -95,7 +95,7 @@ public final class SimulationStats {
     """
         .formatted(
             runCount,
-            events,
+            totalEvents,
             acknowledgedRows,
             lostRows,
             divergedRows,
