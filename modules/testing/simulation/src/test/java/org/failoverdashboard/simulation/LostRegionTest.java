@@ -127,13 +127,13 @@ final class LostRegionTest {
 
   /** The other two observers stand there. Who is alone with the records is tried in eu. */
   @ParameterizedTest
-  @MethodSource
+  @MethodSource("regionalFaults")
   @Tag("long")
   void fleetSurvivesFaultsInRegionsOfOtherInstances(String region, Trouble trouble) {
     run(SMALL_FLEET_SIZE, region, trouble);
   }
 
-  private static Stream<Arguments> otherObserversMayBeInTroubleWithTheirRegion() {
+  private static Stream<Arguments> regionalFaults() {
     return Stream.of("us", "ap")
         .flatMap(region ->
             EnumSet.complementOf(EnumSet.of(Trouble.LOST, Trouble.ALONE)).stream()
