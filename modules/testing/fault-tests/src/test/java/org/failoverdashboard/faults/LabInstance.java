@@ -270,6 +270,9 @@ final class LabInstance implements AutoCloseable {
       liveStore.close();
     }
     database.close();
-    container.close();
+    // A test may close an instance before the lab does.
+    if (container.isRunning()) {
+      container.close();
+    }
   }
 }
