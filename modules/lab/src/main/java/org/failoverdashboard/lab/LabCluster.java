@@ -243,7 +243,9 @@ public final class LabCluster implements AutoCloseable {
           primary.server().dataDirectory(), standby.server().dataDirectory());
       standby.server().markStandby(conninfo(standby, primary));
     }
-    startAllNodes();
+    // A standby that finds no primary waits for wal_retrieve_retry_interval, 5 s by default.
+    primary.server().start();
+    startStandbys();
     if (!awaitStreaming(primary)) {
       throw new IOException("its standbys do not stream; see the logs in " + spec.directory());
     }
@@ -281,9 +283,10 @@ public final class LabCluster implements AutoCloseable {
     }
   }
 
-  private void startAllNodes() {
+  private void startStandbys() {
     List<CompletableFuture<Void>> startFutures =
         nodes.stream()
+            .skip(1)
             .map(node -> CompletableFuture.runAsync(node.server()::start, EXECUTOR))
             .toList();
     try {

@@ -47,6 +47,18 @@ class LabClusterIT {
   }
 
   @Test
+  void standbysConnectToThePrimaryOnTheFirstAttempt() {
+    try (LabCluster cluster = LabCluster.start(ordersSpec(), time)) {
+      assertThat(cluster.nodes().subList(1, cluster.nodes().size()))
+          .allSatisfy(standby ->
+              assertThat(standby.server().settings().log())
+                  .content()
+                  .contains("started streaming WAL from primary")
+                  .doesNotContain("could not connect to the primary server"));
+    }
+  }
+
+  @Test
   void reportsWhyNodeCannotRejoin() {
     try (LabCluster cluster = LabCluster.start(ordersSpec(), time)) {
       LabNode primary = cluster.nodes().getFirst();
