@@ -262,6 +262,8 @@ public final class LabCluster implements AutoCloseable {
     executeSql(
         primary,
         "postgres",
+        "ALTER ROLE CURRENT_USER PASSWORD '%s'"
+            .formatted(LabSecrets.fastScramSecret(secrets.superuser())),
         rolesScript(),
         "CREATE ROLE failover LOGIN REPLICATION PASSWORD '%s' IN ROLE failover_act"
             .formatted(secrets.observer()),

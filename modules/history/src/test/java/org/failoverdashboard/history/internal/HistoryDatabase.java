@@ -14,6 +14,7 @@ import org.failoverdashboard.embedded.EmbeddedServerException;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
+import org.failoverdashboard.lab.LabSecrets;
 import org.flywaydb.core.Flyway;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -41,11 +42,12 @@ final class HistoryDatabase implements AutoCloseable {
   }
 
   private void prepare() {
+    String secret = LabSecrets.fastScramSecret(PASSWORD);
     try {
       execute(
           source("postgres", server.settings().superuser()),
-          "create role " + OWNER_ROLE + " login password '" + PASSWORD + "'",
-          "create role " + APPLICATION_ROLE + " login password '" + PASSWORD + "'",
+          "create role " + OWNER_ROLE + " login password '" + secret + "'",
+          "create role " + APPLICATION_ROLE + " login password '" + secret + "'",
           "create database " + DATABASE + " owner " + OWNER_ROLE);
       Flyway.configure().dataSource(ownerDataSource()).load().migrate();
       execute(ownerDataSource(), "select grant_daily_work('" + APPLICATION_ROLE + "')");
