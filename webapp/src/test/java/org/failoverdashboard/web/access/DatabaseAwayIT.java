@@ -53,7 +53,9 @@ final class DatabaseAwayIT {
 
   private DashboardServer start() {
     return DashboardServer.start(
-        Programs.freshSettings(system.directory("database-away"), Map.of()), system.time());
+        Programs.freshSettings(
+            system.directory("database-away"), Map.of("FAILOVER_PASSWORD_ITERATIONS", "1000")),
+        system.time());
   }
 
   @BeforeAll

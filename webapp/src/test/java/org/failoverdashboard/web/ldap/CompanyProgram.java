@@ -30,6 +30,7 @@ final class CompanyProgram implements AutoCloseable {
     CompanyDirectory ldap = CompanyDirectory.start(authority.sign("directory", "dns:localhost"));
     Map<String, String> environment = ldap.environment(authority);
     environment.put("FAILOVER_LDAP_ROLES", "ldap-dba=operator; ldap-team=operator:ordesr");
+    environment.put("FAILOVER_PASSWORD_ITERATIONS", "1000");
     environment.put("FAILOVER_UNREAD_SETTINGS", "Unknown setting FAILOVER_NODE_TLS");
     return new CompanyProgram(
         startServer(directory.resolve("program"), environment), ldap, directory);
