@@ -41,7 +41,7 @@ final class StalledInstanceIT {
   @Test
   void leaderProbesAndFailsOverWhileItsCarrierThreadsArePinned() throws Exception {
     FleetInstance leader = fleet.awaitLeader();
-    try (ThreadSuspender suspender = new ThreadSuspender(leader, HaproxyAgent.class, "serve");
+    try (var suspender = new ThreadSuspender(leader, HaproxyAgent.class, "serveClient");
         LabWriter writer = fleet.startWriter()) {
       for (int i = 0; i < 2 * Runtime.getRuntime().availableProcessors(); i++) {
         assertThat(isAgentListening(leader)).isTrue();

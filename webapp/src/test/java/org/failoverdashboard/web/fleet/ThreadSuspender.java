@@ -20,6 +20,8 @@ final class ThreadSuspender implements AutoCloseable {
 
   ThreadSuspender(FleetInstance instance, Class<?> type, String method)
       throws IOException, IllegalConnectorArgumentsException {
+    // Checked first, because a debugger that stays attached would block the next test.
+    assertThat(type).hasDeclaredMethods(method);
     AttachingConnector connector =
         Bootstrap.virtualMachineManager().attachingConnectors().stream()
             .filter(candidate -> candidate.name().equals("com.sun.jdi.SocketAttach"))
