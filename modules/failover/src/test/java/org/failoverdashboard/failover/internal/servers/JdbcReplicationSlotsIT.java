@@ -87,8 +87,7 @@ final class JdbcReplicationSlotsIT {
     sql = new NodeSql(connections, node -> false);
     slots = new JdbcReplicationSlots(sql);
     for (LabNode node : cluster.nodes()) {
-      execute(node, "alter system set primary_slot_name = '" + slotName(node) + "'");
-      execute(node, "select pg_reload_conf()");
+      streamFromSlot(node, slotName(node));
     }
   }
 
@@ -258,13 +257,13 @@ final class JdbcReplicationSlotsIT {
   @Test
   void secondStandbyWithSameSlotNameStreamsWithoutSlot() throws Exception {
     reconcileSlots(oldPrimary);
+    awaitTrue(oldPrimary, SLOT_COLUMN_SQL.formatted("active", slotName(candidate)));
     assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
     PrimaryConninfoEditor conninfoEditor =
         new PrimaryConninfoEditor(sql, new WalReceiverControl(sql, _ -> 1, time), time);
     String upstream = conninfoEditor.upstream(node(laggingStandby)).connection();
     new WalReceiverControl(sql, node -> 1, time).detach(node(laggingStandby), TIMEOUT);
-    execute(laggingStandby, "alter system set primary_slot_name = '" + slotName(candidate) + "'");
-    execute(laggingStandby, "select pg_reload_conf()");
+    streamFromSlot(laggingStandby, slotName(candidate));
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     StreamHandler log = new StreamHandler(output, new SimpleFormatter());
     Logger logger = Logger.getLogger(PrimaryConninfoEditor.class.getName());
