@@ -83,7 +83,7 @@ bench_pages() {
   find_node
   need "The page benchmark" chromium chromium-browser google-chrome
   mkdir -p "$REPO/.failover/logs"
-  progress "Measuring the pages" "$log" maven -pl webapp -am -DexcludedGroups= "-Dpages.minutes=$minutes" \
+  progress "Measuring the pages" "$log" maven -pl webapp -am -DexcludedGroups= "-Dpages.minutes=$minutes" -Dbrowser.full=true \
     "-Dtest.limit=12 h" -Dtests.limit.seconds=0 -Dtests.again=0 -Dtest=none -Dit.test=PagesBenchIT \
     -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false verify || status=$?
   [ ! -e "$REPO/target/bench/pages.json" ] || cat "$REPO/target/bench/pages.json"
@@ -148,13 +148,15 @@ run_linters() {
 
 # install_test_programs TIER: installs what the integration tests of the tier (default, all or long) need.
 install_test_programs() {
-  need "The browser test" chromium chromium-browser google-chrome
+  need "The browser test" chromium-headless-shell chromium chromium-browser google-chrome
   need "The test of metrics" prometheus promtool
   need "The documentation test" curl
   need "The test of rejoin.sh" postgresql /usr/lib/postgresql/*/bin/pg_rewind
   need "The test of host access" openssh-client ssh-keygen
   need "The test of poolers" pgbouncer /usr/sbin/pgbouncer
   [ "$1" != default ] || return 0
+  # The full browser works too, but adds minutes to the slow tests.
+  need "The slow browser test" chromium-headless-shell
   need "The test of backups" pgbackrest
   need "The test of load balancing" haproxy /usr/sbin/haproxy
   need "The test of logical slots" postgresql-client pg_recvlogical

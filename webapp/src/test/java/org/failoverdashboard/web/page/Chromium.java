@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +17,11 @@ import org.jspecify.annotations.Nullable;
  * the test thread.
  */
 public final class Chromium implements AutoCloseable {
+  /** Renders like the full browser, but does not build a window for each context. */
+  private static final String HEADLESS_SHELL = "chromium-headless-shell";
+
   private static final List<String> EXECUTABLE_NAMES =
-      List.of("chromium", "chromium-browser", "google-chrome");
+      List.of(HEADLESS_SHELL, "chromium", "chromium-browser", "google-chrome");
   private static final Playwright PLAYWRIGHT = Playwright.create();
 
   private static @Nullable Browser sharedBrowser;
@@ -72,8 +74,10 @@ public final class Chromium implements AutoCloseable {
   }
 
   private static Path executable() {
-    return Stream.of(System.getenv("PATH").split(":", -1))
-        .flatMap(directory -> EXECUTABLE_NAMES.stream().map(name -> Path.of(directory, name)))
+    List<String> directories = List.of(System.getenv("PATH").split(":", -1));
+    return EXECUTABLE_NAMES.stream()
+        .filter(name -> !name.equals(HEADLESS_SHELL) || !Boolean.getBoolean("browser.full"))
+        .flatMap(name -> directories.stream().map(directory -> Path.of(directory, name)))
         .filter(Files::isExecutable)
         .findFirst()
         .orElseThrow(() -> new IllegalStateException("Install Chromium: apt-get install chromium"));
