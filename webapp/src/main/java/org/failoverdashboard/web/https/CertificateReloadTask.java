@@ -12,22 +12,26 @@ import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.tasks.PeriodicTask;
+import org.failoverdashboard.common.time.Time;
 
 /** Checks the configured HTTPS certificate files for changes every few seconds. */
 @ApplicationScoped
 class CertificateReloadTask {
   private static final Logger LOG = System.getLogger(CertificateReloadTask.class.getName());
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   @Resource(lookup = "failover/keystore")
   private String keyStorePath;
 
-  private boolean changedInLastRun;
+  private boolean touchPending;
+  private long changedNanos;
 
   @Produces
   List<PeriodicTask> tasks(
       @Setting.Value(Setting.HTTPS_CERTIFICATE_FILE) Optional<String> certificates,
       @Setting.Value(Setting.HTTPS_KEY_FILE) Optional<String> key,
-      @Setting.Value(Setting.KEYSTORE_PASSWORD) String password) {
+      @Setting.Value(Setting.KEYSTORE_PASSWORD) String password,
+      Time time) {
     if (certificates.isPresent() != key.isPresent()) {
       LOG.log(
           Level.ERROR,
@@ -41,19 +45,20 @@ class CertificateReloadTask {
         new CertificateFiles(
             Path.of(certificates.get()), Path.of(key.get()), Path.of(keyStorePath), password);
     return List.of(
-        new PeriodicTask("reload-certificate", Duration.ofSeconds(5), () -> reload(files))
-            .atStartup());
+        new PeriodicTask("reload-certificate", INTERVAL, () -> reload(files, time)).atStartup());
   }
 
-  private void reload(CertificateFiles files) throws IOException {
+  /** Measures the delay of the touch, because overdue runs follow each other at once. */
+  void reload(CertificateFiles files, Time time) throws IOException {
     try {
-      boolean keyStoreChanged = files.updateKeyStore();
-      if (keyStoreChanged) {
+      if (files.updateKeyStore()) {
         LOG.log(Level.INFO, "HTTPS now uses the certificate in {0}", files.certificates());
-      } else if (changedInLastRun) {
+        touchPending = true;
+        changedNanos = time.nanoTime();
+      } else if (touchPending && time.nanoTime() - changedNanos >= INTERVAL.toNanos()) {
         files.touch();
+        touchPending = false;
       }
-      changedInLastRun = keyStoreChanged;
     } catch (IOException error) {
       throw new IOException(
           "Cannot load the HTTPS certificate, so the previous one stays in use: "

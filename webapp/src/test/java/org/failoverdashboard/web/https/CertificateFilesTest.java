@@ -9,8 +9,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
+import org.failoverdashboard.fixtures.ManualTime;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,6 +78,26 @@ class CertificateFilesTest {
 
     assertThat(Files.getLastModifiedTime(files.store())).isGreaterThan(before);
     assertThat(files.updateKeyStore()).as("nothing changed").isFalse();
+  }
+
+  @Test
+  void keyStoreIsTouchedOnceAfterADelayEvenIfRunsAreOverdue() throws IOException {
+    ManualTime time = new ManualTime();
+    CertificateReloadTask task = new CertificateReloadTask();
+    task.reload(files, time);
+    var written = Files.getLastModifiedTime(files.store());
+
+    task.reload(files, time);
+    assertThat(Files.getLastModifiedTime(files.store())).isEqualTo(written);
+
+    time.pass(Duration.ofSeconds(5));
+    task.reload(files, time);
+    var touched = Files.getLastModifiedTime(files.store());
+    assertThat(touched).isGreaterThan(written);
+
+    time.pass(Duration.ofSeconds(5));
+    task.reload(files, time);
+    assertThat(Files.getLastModifiedTime(files.store())).isEqualTo(touched);
   }
 
   /**
