@@ -290,6 +290,8 @@ run_tests() {
     -*) die "Unknown option '$1'. $usage" ;;
     *) stages= ;;
   esac
+  # The compiler is faster with this collector. In .mvn/jvm.config, it would conflict with one that the user selects.
+  export MAVEN_OPTS=${MAVEN_OPTS:--XX:+UseParallelGC}
   maven_is_possible
   find_node
   mkdir -p "$REPO/.failover/logs"
