@@ -11,9 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.common.postgres.Sql;
@@ -36,7 +33,6 @@ import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
  * specification says otherwise. Every node is configured alike, so that any may become the primary.
  */
 public final class LabCluster implements AutoCloseable {
-  private static final Executor EXECUTOR = command -> Thread.ofVirtual().start(command);
   private static final Duration STREAMING_TIMEOUT = Duration.ofSeconds(30);
   private static final int START_ATTEMPTS = 3;
 
@@ -243,9 +239,8 @@ public final class LabCluster implements AutoCloseable {
           primary.server().dataDirectory(), standby.server().dataDirectory());
       standby.server().markStandby(conninfo(standby, primary));
     }
-    // A standby that finds no primary waits for wal_retrieve_retry_interval, 5 s by default.
-    primary.server().start();
-    startStandbys();
+    // In order: a standby that finds no primary waits 5 s (wal_retrieve_retry_interval).
+    nodes.forEach(node -> node.server().start());
     if (!awaitStreaming(primary)) {
       throw new IOException("its standbys do not stream; see the logs in " + spec.directory());
     }
@@ -282,19 +277,6 @@ public final class LabCluster implements AutoCloseable {
       // There is no standby yet to wait for.
       Sql.execute(connection, "SET synchronous_commit = local");
       Sql.execute(connection, commands);
-    }
-  }
-
-  private void startStandbys() {
-    List<CompletableFuture<Void>> startFutures =
-        nodes.stream()
-            .skip(1)
-            .map(node -> CompletableFuture.runAsync(node.server()::start, EXECUTOR))
-            .toList();
-    try {
-      startFutures.forEach(CompletableFuture::join);
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
   }
 }
