@@ -41,7 +41,6 @@ class EventQueueTest {
 
     assertThat(largeQueue.waiting()).isEqualTo(8);
     assertThat(largeQueue.refused()).isZero();
-    assertThat(largeQueue.refusedViews()).isEqualTo(1);
     assertThat(largeQueue.take(10, NO_WAIT))
         .extracting(this::eventNumber)
         .containsExactly(-1, 0, 1, 2, 3, 4, 5, 6);

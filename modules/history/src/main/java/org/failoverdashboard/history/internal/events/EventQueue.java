@@ -28,7 +28,6 @@ public final class EventQueue {
   private final LinkedBlockingQueue<DomainEvent> events = new LinkedBlockingQueue<>();
   private final AtomicInteger pendingCount = new AtomicInteger();
   private final LongAdder rejectedCount = new LongAdder();
-  private final LongAdder rejectedViewCount = new LongAdder();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition progressMade = lock.newCondition();
   private final Condition flushRequested = lock.newCondition();
@@ -54,7 +53,7 @@ public final class EventQueue {
   public void offer(DomainEvent event) {
     boolean isViewEvent = DomainEvent.isViewStream(event.stream());
     if (pendingCount.get() >= (isViewEvent ? viewCapacity : capacity)) {
-      (isViewEvent ? rejectedViewCount : rejectedCount).increment();
+      rejectedCount.add(isViewEvent ? 0 : 1);
       return;
     }
     pendingCount.incrementAndGet();
@@ -162,10 +161,5 @@ public final class EventQueue {
   /** How many events found no room, without those that are only for going back in time. */
   public long refused() {
     return rejectedCount.sum();
-  }
-
-  /** How many of those only for going back in time found no room. */
-  public long refusedViews() {
-    return rejectedViewCount.sum();
   }
 }
