@@ -41,8 +41,6 @@ host() {
     echo 'dba ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/dba
     rm -f /etc/ssh/ssh_host_*; ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
     sed 's/^/10.77.0.$n /' /etc/ssh/ssh_host_ed25519_key.pub >>$directory/known_hosts
-    # The default post-quantum key exchange takes most of the CPU time of a login.
-    echo KexAlgorithms curve25519-sha256 >/etc/ssh/sshd_config.d/key-exchange.conf
     mkdir /run/sshd; /usr/sbin/sshd
     pg_createcluster $version main
     [ $n != 4 ] || exec pg_ctlcluster $version main start
