@@ -38,6 +38,9 @@ class TwoNodesIT {
       lab.awaitWrite();
       lab.await(
           "the incident ends", () -> !lab.emittedEvents("incident.streaming_again").isEmpty());
+      // The standby can stream before the rejoin command has ended.
+      lab.await("the rejoin is reported", () -> !lab.emittedEvents("incident.rejoined").isEmpty());
+      lab.await("writes are reported", () -> !lab.emittedEvents("incident.writable").isEmpty());
       assertThat(lab.emittedEvents("incident.rejoined")).hasSize(1);
       assertThat(lab.emittedEvents("incident.writable")).hasSize(1);
       lab.restoreAndVerify();
