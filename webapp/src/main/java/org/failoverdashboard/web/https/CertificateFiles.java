@@ -47,8 +47,8 @@ record CertificateFiles(Path certificates, Path key, Path store, String password
   }
 
   /**
-   * Makes Liberty reload the key store by changing its timestamp. After a reload during a
-   * handshake, Liberty can keep serving the previous certificate.
+   * Makes Liberty reload the key store by changing its timestamp. After a single reload, Liberty
+   * can keep serving the previous certificate.
    */
   void touch() throws IOException {
     long modifiedMillis = Files.getLastModifiedTime(store).toMillis() + TOUCH_OFFSET_MS;
