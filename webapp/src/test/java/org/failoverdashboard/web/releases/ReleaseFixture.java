@@ -5,11 +5,14 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The stored data and public names of an earlier release, which must keep working. */
+/**
+ * The stored data and public names of an earlier release, which must keep working. Oldest first.
+ */
 public enum ReleaseFixture {
   FIRST("87f18fa"),
   SECOND("e3d2d028"),
-  THIRD("903823a6");
+  THIRD("903823a6"),
+  FOURTH("87502c18");
 
   private final String commit;
 

@@ -47,6 +47,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -57,6 +58,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 /** Tests backup and restore of a populated control database. */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("core")
 class BackupCommandIT {
   private static final Time TIME = new SystemTime();
   private static final Instant NOW = Instant.parse("2026-11-24T12:00:00Z");
@@ -342,7 +344,7 @@ class BackupCommandIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"87f18fa", "e3d2d028", "903823a6"})
+  @ValueSource(strings = {"87f18fa", "e3d2d028", "903823a6", "87502c18"})
   void restoresAndMigratesABackupOfAnEarlierRelease(String release) throws Exception {
     Path repositoryRoot = Path.of(System.getProperty("failover.repository", "../.."));
     Path earlierBackup =
