@@ -79,9 +79,8 @@
     <jsoup.version>1.21.2</jsoup.version>
     <greenmail.version>2.1.9</greenmail.version>
 
-    <!-- Test tags to skip; override with -DexcludedGroups=. Only ./failover test skips "slow", so that Maven can run a
-         slow test by name. -->
-    <excludedGroups>long</excludedGroups>
+    <!-- Test tags to skip; override with -DexcludedGroups=. -->
+    <excludedGroups>bench</excludedGroups>
     <!-- Timeouts for one test (with a thread dump) and for all tests of a module. -->
     <test.limit>5 m</test.limit>
     <tests.limit.seconds>4500</tests.limit.seconds>
@@ -491,7 +490,7 @@
             <!-- Real servers can be slow on a busy machine. The summary lists tests that needed a rerun. -->
             <rerunFailingTestsCount>${tests.again}</rerunFailingTestsCount>
             <!-- Clients drop idle connections before Liberty does (30 s), so that no request races with the close. -->
-            <argLine>--enable-native-access=ALL-UNNAMED ${test.jvm.options} -Djdk.httpclient.keepalive.timeout=20 "-Djava.io.tmpdir=${test.tmpdir}"</argLine>
+            <argLine>--enable-native-access=ALL-UNNAMED ${test.jvm.options} -Djdk.httpclient.keepalive.timeout=20 -Dlab.templates=true "-Djava.io.tmpdir=${test.tmpdir}"</argLine>
             <!-- The default order depends on the file system, so a failure might not reproduce. -->
             <runOrder>alphabetical</runOrder>
             <!-- Failsafe overwrites this file, so modules must not share it. -->
@@ -550,39 +549,8 @@
           <compilerArgs>
             <!-- Otherwise string concatenation generates dozens of classes during the first failover (JEP 280). -->
             <arg>-XDstringConcat=inline</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=org.failoverdashboard -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.inject.Inject,jakarta.ejb.EJB,jakarta.annotation.Resource,jakarta.persistence.PersistenceContext,jakarta.ws.rs.core.Context,org.jboss.arquillian.test.api.ArquillianResource -XepOpt:NullAway:KnownInitializers=jakarta.annotation.PostConstruct -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
-        <executions>
-          <!-- Tests get Error Prone without NullAway: an unexpected null fails the test anyway. -->
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.self="override">
-                <arg>-XDstringConcat=inline</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -Xep:MissingSummary:OFF</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -615,4 +583,59 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Error Prone and NullAway. Warnings are off, because they cost time and fail nothing. -->
+    <profile>
+      <id>errorprone</id>
+      <activation>
+        <property>
+          <name>!errorprone.skip</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=org.failoverdashboard -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.inject.Inject,jakarta.ejb.EJB,jakarta.annotation.Resource,jakarta.persistence.PersistenceContext,jakarta.ws.rs.core.Context,org.jboss.arquillian.test.api.ArquillianResource -XepOpt:NullAway:KnownInitializers=jakarta.annotation.PostConstruct -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <!-- Tests get Error Prone without NullAway: an unexpected null fails the test anyway. -->
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override">
+                    <arg>-XDstringConcat=inline</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                    <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

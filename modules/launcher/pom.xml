@@ -94,26 +94,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- Only orders the build. Waiting for the web application's last dependency lets its long tests start first. -->
-    <profile>
-      <id>apart</id>
-      <dependencies>
-        <dependency>
-          <groupId>org.failoverdashboard</groupId>
-          <artifactId>alerting</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

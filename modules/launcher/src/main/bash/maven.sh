@@ -2,6 +2,8 @@
 # Finds Maven and builds. Sourced; needs say.sh, node.sh, REPO and JAVA_HOME.
 
 readonly BUILT=$REPO/webapp/target/built
+# The format check, Error Prone and NullAway take most of a build's time. CI runs them.
+readonly WITHOUT_CHECKS=(-Dspotless.check.skip -Derrorprone.skip)
 
 # Whether an installed Maven is new enough: 3.8.6.
 installed_maven_fits() {
@@ -47,7 +49,8 @@ build_if_needed() {
   [ -d "$REPO/webapp/target/wlp" ] || text="Building; the first time downloads about 500 MB"
   mkdir -p "$REPO/.failover/logs"
   touch "$started"
-  progress "$text" "$log" maven -Dmaven.test.skip -Dspotless.check.skip package || explain_failure "$log"
+  progress "$text" "$log" maven -T 2 -Dmaven.test.skip "${WITHOUT_CHECKS[@]}" -pl webapp,modules/testing/bench -am package ||
+    explain_failure "$log"
   # Liberty's files are not world-readable. Let every user with access to the checkout run the build.
   chmod -R a+rX "$REPO/webapp/target" "$REPO"/modules/{launcher,testing/bench}/target
   # Files changed while the build ran are newer than this.
