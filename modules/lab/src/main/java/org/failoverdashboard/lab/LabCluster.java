@@ -231,6 +231,7 @@ public final class LabCluster implements AutoCloseable {
     }
     Files.createDirectories(spec.directory());
     LabNode primary = nodes.getFirst();
+    DataDirectoryTemplates.initialize(primary.server(), "empty", primary.server()::initialise);
     primary.server().start();
     createRolesAndTable(primary);
     primary.server().stop(StopMode.FAST);

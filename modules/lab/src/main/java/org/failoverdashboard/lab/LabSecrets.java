@@ -8,8 +8,11 @@ import org.postgresql.util.PasswordUtil;
 public record LabSecrets(String superuser, String observer, String writer) {
   private static final SecureRandom RANDOM = new SecureRandom();
 
+  /** The same for all clusters of a JVM, so that they can share a data directory template. */
+  private static final String SUPERUSER_PASSWORD = password();
+
   static LabSecrets random() {
-    return new LabSecrets(password(), password(), password());
+    return new LabSecrets(SUPERUSER_PASSWORD, password(), password());
   }
 
   public static String password() {

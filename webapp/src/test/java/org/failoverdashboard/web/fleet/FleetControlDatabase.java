@@ -14,6 +14,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
+import org.failoverdashboard.fixtures.PollingConnection;
 import org.failoverdashboard.lab.SqlClient;
 
 /** Gives tests direct access to the fleet's control database, bypassing the proxies. */
@@ -22,10 +23,12 @@ final class FleetControlDatabase implements AutoCloseable {
 
   private final PostgresServer server;
   private final InstallationSecrets secrets;
+  private final PollingConnection polling;
 
   private FleetControlDatabase(PostgresServer server, InstallationSecrets secrets) {
     this.server = server;
     this.secrets = secrets;
+    this.polling = new PollingConnection(() -> server.connect(NAME));
   }
 
   /** Starts it, empty: the observers make its tables. */
@@ -136,7 +139,7 @@ final class FleetControlDatabase implements AutoCloseable {
 
   /** The first column of every row. */
   List<String> queryColumn(String sql) {
-    return SqlClient.on(server, NAME).texts(sql);
+    return polling.texts(sql);
   }
 
   void execute(String database, String sql) {
@@ -154,6 +157,7 @@ final class FleetControlDatabase implements AutoCloseable {
 
   @Override
   public void close() {
+    polling.close();
     server.close();
   }
 }

@@ -14,6 +14,7 @@ import org.failoverdashboard.embedded.EmbeddedServerException;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
+import org.failoverdashboard.lab.DataDirectoryTemplates;
 import org.failoverdashboard.lab.LabSecrets;
 import org.flywaydb.core.Flyway;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -37,11 +38,12 @@ final class HistoryDatabase implements AutoCloseable {
             PostgresSettings.of(
                 "control", directory.resolve("control"), PortAllocator.shared().next(), PASSWORD),
             new SystemTime());
+    DataDirectoryTemplates.initialize(server, "history", this::prepare);
     server.start();
-    prepare();
   }
 
   private void prepare() {
+    server.start();
     String secret = LabSecrets.fastScramSecret(PASSWORD);
     try {
       execute(

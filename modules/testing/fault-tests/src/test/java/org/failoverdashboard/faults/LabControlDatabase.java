@@ -7,14 +7,13 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
 import org.failoverdashboard.fixtures.ControlPostgres;
+import org.failoverdashboard.fixtures.PollingConnection;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -44,6 +43,7 @@ final class LabControlDatabase implements AutoCloseable {
           "update failover set state = 'RUNNING', ended_at = null where term > %1$d");
 
   private final ControlPostgres control;
+  private final PollingConnection polling = new PollingConnection(this::connect);
 
   LabControlDatabase(Path directory) {
     control = new ControlPostgres(directory);
@@ -188,17 +188,7 @@ final class LabControlDatabase implements AutoCloseable {
 
   /** The first column of every row. */
   List<String> queryTexts(String sql, @Nullable Object... parameters) {
-    try (Connection connection = connect();
-        PreparedStatement statement = prepare(connection, sql, parameters);
-        ResultSet row = statement.executeQuery()) {
-      List<String> values = new ArrayList<>();
-      while (row.next()) {
-        values.add(String.valueOf(row.getString(1)));
-      }
-      return values;
-    } catch (SQLException failure) {
-      throw new IllegalStateException(failure);
-    }
+    return polling.texts(sql, parameters);
   }
 
   /** A connection of the superuser; close it. */
@@ -225,6 +215,7 @@ final class LabControlDatabase implements AutoCloseable {
 
   @Override
   public void close() {
+    polling.close();
     control.close();
   }
 }
