@@ -1,21 +1,19 @@
 package org.failoverdashboard.monitoring.internal;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import java.nio.file.Files;
-import java.nio.file.Path;
+import org.failoverdashboard.fixtures.PostgresInstallations;
 import org.failoverdashboard.lab.LabSpec;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Runs the unresponsive-primary tests on PostgreSQL 15, whose receiver timeout counts from the last
  * message.
  */
+@Tag("monitoring")
+@Tag("fault")
 class UnresponsiveOlderPrimaryIT extends UnresponsivePrimaryIT {
-  private static final Path POSTGRES_15_HOME = Path.of("/usr/lib/postgresql/15");
 
   @Override
   LabSpec servers(LabSpec spec) {
-    assertTrue(Files.exists(POSTGRES_15_HOME), "apt-get install postgresql-15");
-    return spec.installedIn(POSTGRES_15_HOME);
+    return spec.installedIn(PostgresInstallations.ofVersion(15));
   }
 }

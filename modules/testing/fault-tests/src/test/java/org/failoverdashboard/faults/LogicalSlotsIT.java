@@ -3,11 +3,9 @@ package org.failoverdashboard.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +17,6 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.ZipFile;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
@@ -30,6 +27,7 @@ import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.Operation.State;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.fixtures.PostgresInstallations;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
@@ -38,10 +36,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.tukaani.xz.XZInputStream;
 
 /** Switches over under load, with pg_recvlogical consumers and only the privileges of roles.sql. */
 @Timeout(300)
+@Tag("switchover")
 @Tag("fault")
 class LogicalSlotsIT {
   private static final Actor ADMIN = Actor.person("admin");
@@ -51,7 +49,6 @@ class LogicalSlotsIT {
   @TempDir Path directory;
 
   @Test
-  @Tag("slow")
   void consumerMissesNoChangeInASwitchover() throws Exception {
     try (FaultLab lab =
             plan(CREATE_CDC_SLOT_SQL)
@@ -64,9 +61,8 @@ class LogicalSlotsIT {
   }
 
   @Test
-  @Tag("long")
-  void consumerMissesNoChangeInADrillOnVersion16(@TempDir Path postgresHome) throws Exception {
-    unpack("target/postgres-16.jar", postgresHome);
+  void consumerMissesNoChangeInADrillOnVersion16() throws Exception {
+    Path postgresHome = PostgresInstallations.ofVersion(16);
     try (FaultLab lab = plan(CREATE_CDC_SLOT_SQL).postgresHome(postgresHome).start(directory);
         SlotConsumer consumer = new SlotConsumer(lab, "cdc")) {
       LabNode first = lab.primary();
@@ -79,7 +75,6 @@ class LogicalSlotsIT {
 
   /** The failover slot is synchronized to the target, and copied for the switch back. */
   @Test
-  @Tag("long")
   void consumersMissNoChangeInADrillOnVersion18() throws Exception {
     try (FaultLab lab =
             plan(
@@ -122,7 +117,6 @@ class LogicalSlotsIT {
 
   /** Without a consumer, the slot never reaches the start of its copies. */
   @Test
-  @Tag("long")
   void switchoverThatLosesASlotNeedsOverrideAndLeavesNoSlotCopy() throws Exception {
     try (FaultLab lab =
         plan(CREATE_CDC_SLOT_SQL, CREATE_CDC_SLOT_SQL.replace("cdc", "dropped")).start(directory)) {
@@ -150,7 +144,6 @@ class LogicalSlotsIT {
   }
 
   @Test
-  @Tag("long")
   void rollbackKeepsOriginalSlotAndDropsActivatedCopy() throws Exception {
     try (FaultLab lab =
             plan(CREATE_CDC_SLOT_SQL)
@@ -172,7 +165,6 @@ class LogicalSlotsIT {
   }
 
   @Test
-  @Tag("slow")
   void suggestedStatementReleasesAConsumerThatWaitsForTheFailedPrimary() throws Exception {
     try (FaultLab lab = plan().start(directory)) {
       for (LabNode standby : lab.standbys()) {
@@ -336,22 +328,6 @@ class LogicalSlotsIT {
     return new SqlClient(() ->
         DriverManager.getConnection(
             node.server().jdbcUrl("postgres"), "failover", lab.cluster.observer().password()));
-  }
-
-  private static void unpack(String archive, Path postgresHome)
-      throws IOException, InterruptedException {
-    Process tar =
-        new ProcessBuilder("tar", "-x", "-C", postgresHome.toString())
-            .redirectErrorStream(true)
-            .start();
-    try (ZipFile jar = new ZipFile(archive);
-        XZInputStream binaries =
-            new XZInputStream(jar.getInputStream(jar.getEntry("postgres-linux-x86_64.txz")));
-        OutputStream tarInput = tar.getOutputStream()) {
-      binaries.transferTo(tarInput);
-    }
-    assertThat(tar.waitFor()).isZero();
-    Files.setPosixFilePermissions(postgresHome, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
   /** One pg_recvlogical process, which finds the new primary by itself. */

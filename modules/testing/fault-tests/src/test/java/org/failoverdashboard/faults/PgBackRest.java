@@ -15,13 +15,14 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.ProcessUser;
+import org.failoverdashboard.fixtures.PostgresInstallations;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
 
 /** A pgBackRest repository for lab servers whose Unix sockets are in the same directory. */
 record PgBackRest(Path directory) {
   /** pgBackRest supports only the PostgreSQL versions that were released before it. */
-  static final Path POSTGRES_HOME = Path.of("/usr/lib/postgresql/15");
+  static final Path POSTGRES_HOME = PostgresInstallations.ofDistribution();
 
   private String command() {
     return "pgbackrest --no-config --stanza=main --log-level-file=off --repo1-path="

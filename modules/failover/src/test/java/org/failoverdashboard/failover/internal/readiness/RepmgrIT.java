@@ -23,6 +23,7 @@ import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.ProcessUser;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.NodeFixtures;
+import org.failoverdashboard.fixtures.PostgresInstallations;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.junit.jupiter.api.Tag;
@@ -32,9 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Debian's repmgrd with a server of Debian's. */
 @Timeout(120)
-@Tag("slow")
+@Tag("managers")
 class RepmgrIT {
-  private static final Path POSTGRES_HOME = Path.of("/usr/lib/postgresql/15");
+  private static final Path POSTGRES_HOME = PostgresInstallations.ofDistribution();
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir private Path directory;
@@ -44,7 +45,7 @@ class RepmgrIT {
   void detectsRepmgrWithAnyDatabaseName() throws Exception {
     assertTrue(
         Files.exists(POSTGRES_HOME.resolve("lib/repmgr.so")),
-        "apt-get install postgresql-15-repmgr");
+        "apt-get install postgresql-" + POSTGRES_HOME.getFileName() + "-repmgr");
     PostgresSettings settings =
         PostgresSettings.of("one", directory.resolve("one"), PortAllocator.shared().next(), "s3c")
             .installedIn(POSTGRES_HOME)

@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
 import static org.failoverdashboard.failover.internal.LabServers.queryValue;
 import static org.failoverdashboard.fixtures.NodeFixtures.node;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -37,6 +34,7 @@ import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.failover.internal.PassingTime;
 import org.failoverdashboard.fixtures.NodeFixtures;
+import org.failoverdashboard.fixtures.PostgresInstallations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
@@ -51,9 +49,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is told of an old primary that stays up beside the new one. */
-@Tag("slow")
+@Tag("operations")
 final class FenceMonitorIT extends OldPrimary {
-  private static final Path POSTGRES_15_HOME = Path.of("/usr/lib/postgresql/15");
 
   private final AtomicBoolean leading = new AtomicBoolean(true);
   private final PassingTime clock = new PassingTime();
@@ -177,8 +174,7 @@ final class FenceMonitorIT extends OldPrimary {
   /** Before PostgreSQL 16 it may have been autovacuum, for which nobody is to be ended. */
   @Test
   void reportsPossibleAutovacuumCommitAsUncertain() throws Exception {
-    assertTrue(Files.exists(POSTGRES_15_HOME), "apt-get install postgresql-15");
-    restartWithInstallation(POSTGRES_15_HOME);
+    restartWithInstallation(PostgresInstallations.ofVersion(15));
     servers.fencePermanently(node(oldPrimary));
     List<WriteCheck.@Nullable Result> publishedResults = new ArrayList<>();
     List<DomainEvent> events = new ArrayList<>();
