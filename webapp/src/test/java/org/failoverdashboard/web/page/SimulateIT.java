@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests fault simulation in the browser, on lab nodes and on other nodes. */
-@Tag("long")
+@Tag("forms")
 final class SimulateIT {
   /** The most that is real in a lab. */
   private static final int LAG_MS = 3_000;
@@ -72,11 +72,16 @@ final class SimulateIT {
     Locator node = dashboardBrowser.find("#nodes-table tr[data-node='" + standby.name() + "']");
     assertThat(node).hasAttribute("data-state", "LAGGING");
     assertThat(node).containsText("Simulated lag");
-    page.waitForFunction(
-        "name => fetch('/api/v1/clusters/catalog/samples').then(a => a.json())"
-            + ".then(({ nodes }) => nodes.find(n => n.name === name).lag_ms.some(ms => ms > 2500))",
-        standby.name(),
-        new Page.WaitForFunctionOptions().setPollingInterval(500));
+    system.awaitCondition(
+        "a stored sample with the simulated lag",
+        () ->
+            client()
+                .get("/api/v1/clusters/catalog/samples")
+                .path("nodes")
+                .valueStream()
+                .filter(series -> series.path("name").asText().equals(standby.name()))
+                .flatMap(series -> series.path("lag_ms").valueStream())
+                .anyMatch(lag -> lag.asLong() > 2_500));
     assertDelayInTheChart(standby);
     dashboardBrowser.screenshot("cluster-lag");
     dashboardBrowser.openTab("Summary");

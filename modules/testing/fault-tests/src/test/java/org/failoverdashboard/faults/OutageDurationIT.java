@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
-import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the reported outage with the longest gap between the commits of a client. */
-@Tag("slow")
+@Tag("failover")
 @Tag("fault")
 class OutageDurationIT {
   private FaultLab lab;
@@ -43,7 +43,6 @@ class OutageDurationIT {
   }
 
   @Test
-  @Tag("long")
   void outageFromPrimaryCrashEndsAtPromotion() {
     primary.server().killHost();
 
@@ -51,7 +50,6 @@ class OutageDurationIT {
   }
 
   @Test
-  @Tag("long")
   void outageFromFrozenPrimaryEndsAtPromotion() {
     lab.pause(primary);
     try {
@@ -73,7 +71,6 @@ class OutageDurationIT {
   }
 
   @Test
-  @Tag("long")
   void commitOutageCanEndWhileFailoverWaitsForAStandby() {
     failOverWithoutReplication();
 
@@ -86,7 +83,6 @@ class OutageDurationIT {
   }
 
   @Test
-  @Tag("long")
   void commitStallEndsWhenAStandbyReconnects() {
     lab.setReplicationFault(primary, LinkFault.CUT);
     lab.assertNoFailoverFor(Duration.ofSeconds(9));
@@ -99,12 +95,17 @@ class OutageDurationIT {
   private void failOverWithoutReplication() {
     lab.standbys().forEach(standby -> lab.setReplicationFault(standby, LinkFault.CUT));
     primary.server().killHost();
-    timeOf("incident.published");
+    awaitEvent("incident.published");
   }
 
   private void assertOutageEndsWith(String type) {
-    Instant end = timeOf(type);
-    Duration reportedOutage = Duration.between(timeOf("incident.suspected"), end);
+    awaitEvent(type);
+    Incident incident = IncidentProjection.project(lab.leader().events()).orElseThrow();
+    // Without a promotion there is no rto_ms, and the history shows the incident's duration.
+    Duration reportedOutage =
+        type.equals("incident.recovered")
+            ? Duration.between(incident.startedAt(), incident.endedAt())
+            : Duration.ofMillis(incident.rtoMs());
     lab.awaitWrite();
     Duration measuredOutage = lab.writer.longestGap().orElseThrow().length();
 
@@ -117,12 +118,7 @@ class OutageDurationIT {
     assertThat(lab.emittedEvents("incident.suspected")).as(lab::describeState).hasSize(1);
   }
 
-  private Instant timeOf(String type) {
+  private void awaitEvent(String type) {
     lab.await(type, () -> !lab.emittedEvents(type).isEmpty());
-    return lab.leader().events().stream()
-        .filter(event -> event.type().equals(type))
-        .map(DomainEvent::at)
-        .findFirst()
-        .orElseThrow();
   }
 }
