@@ -33,11 +33,6 @@ final class FleetBreakpoint implements AutoCloseable {
     return before(database, "failover", "new.new_primary is not null and new.state = 'RUNNING'");
   }
 
-  /** Before the failover is recorded as completed. */
-  static FleetBreakpoint beforeCompletion(FleetControlDatabase database) {
-    return before(database, "failover", "new.state = 'COMPLETED'");
-  }
-
   private static FleetBreakpoint before(
       FleetControlDatabase database, String table, String condition) {
     database.execute(

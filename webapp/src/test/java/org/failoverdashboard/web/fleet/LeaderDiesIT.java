@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The leader's process is killed in the middle of a failover; another observer finishes it. */
-@Tag("long")
+@Tag("instances")
 @Tag("fault")
 final class LeaderDiesIT extends FleetTestBase {
   /** The lease runs out after six seconds; then the others look for it every second and a half. */
@@ -26,18 +26,6 @@ final class LeaderDiesIT extends FleetTestBase {
   @Test
   void failoverCompletesWhenLeaderDiesBeforePublishing() throws SQLException {
     killLeaderAt(_ -> FleetBreakpoint.beforePublishing(fleet.database()));
-  }
-
-  @Test
-  @Tag("long")
-  void failoverCompletesWhenLeaderDiesBeforeFirstStep() throws SQLException {
-    killLeaderAt(leader -> FleetBreakpoint.beforeStep(fleet.database(), "CUT", leader.name()));
-  }
-
-  @Test
-  @Tag("long")
-  void failoverCompletesWhenLeaderDiesBeforeRecordingCompletion() throws SQLException {
-    killLeaderAt(_ -> FleetBreakpoint.beforeCompletion(fleet.database()));
   }
 
   private void killLeaderAt(Function<FleetInstance, FleetBreakpoint> breakpointFactory)

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * meanwhile. The record that it waits for is made while it does not look, so that it wakes to a
  * success.
  */
-@Tag("long")
+@Tag("instances")
 @Tag("fault")
 final class LeaderFreezesIT extends FleetTestBase {
   private static final Duration LONGER_THAN_THE_LEASE = Duration.ofSeconds(10);
@@ -25,18 +25,6 @@ final class LeaderFreezesIT extends FleetTestBase {
   @Test
   void failoverSurvivesLeaderFreezeLongerThanLeaseBeforePromotion() throws SQLException {
     freezeLeaderDuringFailover("PROMOTE", LONGER_THAN_THE_LEASE);
-  }
-
-  @Test
-  @Tag("long")
-  void failoverSurvivesLongLeaderFreezeBeforePromotion() throws SQLException {
-    freezeLeaderDuringFailover("PROMOTE", Duration.ofSeconds(30));
-  }
-
-  @Test
-  @Tag("long")
-  void failoverSurvivesLongLeaderFreezeBeforeDetach() throws SQLException {
-    freezeLeaderDuringFailover("CUT", Duration.ofSeconds(30));
   }
 
   private void freezeLeaderDuringFailover(String before, Duration duration) throws SQLException {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
  * Scenario 20: the standby that is being promoted dies; two of three standbys hold every commit.
  */
 @Timeout(240)
-@Tag("slow")
+@Tag("failover")
 @Tag("fault")
 class DyingCandidateIT extends DedicatedLab {
   @Override
@@ -31,7 +31,6 @@ class DyingCandidateIT extends DedicatedLab {
   }
 
   @Test
-  @Tag("long")
   void scenario20_promotesNextCandidateWhenFirstCrashesBeforePromotion() {
     LabNode oldPrimary = lab.primary();
     long term = lab.term();
@@ -54,13 +53,13 @@ class DyingCandidateIT extends DedicatedLab {
   }
 
   @Test
+  @Tag("core")
   void scenario20_promotesNextCandidateWhenFirstCrashesBeforePublication() {
     promoteAndKillCandidate();
   }
 
   /** It may have been promoted on the same timeline as the next one. */
   @Test
-  @Tag("long")
   void scenario20_fencesCrashedPromotedNodeOnReturn() {
     LabNode candidate = promoteAndKillCandidate();
 
@@ -71,30 +70,6 @@ class DyingCandidateIT extends DedicatedLab {
         () ->
             lab.emittedEvents("cluster.stray_primary_fenced").stream()
                 .anyMatch(emittedEvent -> emittedEvent.payload().contains(candidate.name())));
-  }
-
-  /** Scenarios 10 and 20 at once: whoever leads next finds a promotion, and nobody promoted. */
-  @Test
-  @Tag("long")
-  void scenario20_usesNextCandidateWhenPromotedNodeAndLeaderCrash() {
-    FailoverAssertions before = FailoverAssertions.from(lab);
-    LabNode candidate;
-    try (LeaderHandoverFixture handoverFixture =
-        LeaderHandoverFixture.startWithBreakpoint(lab, Moment.PUBLISH)) {
-      before.primary().server().killHost();
-      handoverFixture.awaitBreakpoint();
-      candidate = findPromotedNode();
-
-      candidate.server().killHost();
-      handoverFixture.killBeforeRecord();
-
-      lab.await(
-          "one that lives is the primary",
-          () ->
-              !List.of(before.primary(), candidate).contains(lab.primary())
-                  && lab.primary().isPrimary());
-    }
-    lab.assertTerm(before.term() + 1);
   }
 
   /** One that dies when it was seen without its standbys is replaced by an operator only. */

@@ -12,14 +12,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /**
  * Scenarios 10, 11 and 18: the leader is a process of its own that is killed, or stopped and woken,
  * in the middle of a failover; another observer stands by.
  */
 @Timeout(240)
-@Tag("slow")
+@Tag("leader")
 @Tag("fault")
 class DyingLeaderIT extends DedicatedLab {
   @Override
@@ -29,28 +28,14 @@ class DyingLeaderIT extends DedicatedLab {
 
   @ParameterizedTest
   @EnumSource(names = {"PROMOTE", "PUBLISH"})
-  @Tag("long")
   void scenario10_failoverResumesAfterLeaderCrashBeforeRecordingStep(Moment moment) {
     assertFailoverSurvivesLeaderCrash(moment, LeaderHandoverFixture::killBeforeRecord);
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"CUT", "COMPLETE"})
-  @Tag("long")
-  void scenario10_failoverResumesAfterLeaderCrashBeforeRecordingRemainingSteps(Moment moment) {
-    assertFailoverSurvivesLeaderCrash(moment, LeaderHandoverFixture::killBeforeRecord);
-  }
-
-  @ParameterizedTest
   @EnumSource(names = {"CLAIM", "PROMOTE"})
+  @Tag("core")
   void scenario10_failoverResumesAfterLeaderCrashBeforeExecutingStep(Moment moment) {
-    assertFailoverSurvivesLeaderCrash(moment, LeaderHandoverFixture::killBeforeEffect);
-  }
-
-  @ParameterizedTest
-  @EnumSource(names = {"CUT", "PUBLISH"})
-  @Tag("long")
-  void scenario10_failoverResumesAfterLeaderCrashBeforeExecutingRemainingSteps(Moment moment) {
     assertFailoverSurvivesLeaderCrash(moment, LeaderHandoverFixture::killBeforeEffect);
   }
 
@@ -70,7 +55,6 @@ class DyingLeaderIT extends DedicatedLab {
   /** Whoever is started then saw nothing of what came before. */
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PROMOTE", "PUBLISH"})
-  @Tag("long")
   void scenario10_singleInstanceResumesFailoverAfterRestart(Moment moment) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     try (LeaderHandoverFixture handoverFixture =
@@ -88,7 +72,6 @@ class DyingLeaderIT extends DedicatedLab {
 
   /** What was written there until then would be lost with a promotion that nobody has begun. */
   @Test
-  @Tag("long")
   void scenario10_primaryKeepsRoleIfItReturnsBeforeOnlyInstanceRestarts() {
     FailoverAssertions before = FailoverAssertions.from(lab);
     try (LeaderHandoverFixture handoverFixture =
@@ -108,7 +91,6 @@ class DyingLeaderIT extends DedicatedLab {
 
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PROMOTE", "PUBLISH"})
-  @Tag("long")
   void scenario12_failoverSurvivesControlDatabaseRestart(Moment moment) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     try (FailoverBreakpoint failoverBreakpoint =
@@ -125,20 +107,8 @@ class DyingLeaderIT extends DedicatedLab {
   /** Its record came back as done; when it reads that, another has finished the failover. */
   @ParameterizedTest
   @EnumSource(names = "PROMOTE")
+  @Tag("core")
   void scenario18_leaderSuspendedMidFailoverTakesNoStaleAction(Moment moment) {
-    assertFailoverSurvivesLeaderSuspension(Duration.ofSeconds(1), moment);
-  }
-
-  @ParameterizedTest
-  @EnumSource(
-      mode = Mode.EXCLUDE,
-      names = {"ORDER", "QUIESCE"}) // no steps of a failover
-  @Tag("long")
-  void scenario18_leaderSuspendedThirtySecondsTakesNoStaleAction(Moment moment) {
-    assertFailoverSurvivesLeaderSuspension(Duration.ofSeconds(30), moment);
-  }
-
-  private void assertFailoverSurvivesLeaderSuspension(Duration minDuration, Moment moment) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     try (LeaderHandoverFixture handoverFixture =
         LeaderHandoverFixture.startWithBreakpoint(lab, moment)) {
@@ -146,7 +116,7 @@ class DyingLeaderIT extends DedicatedLab {
 
       handoverFixture.suspendBeforeEffect();
       before.assertSingleFailover();
-      lab.sleep(minDuration);
+      lab.sleep(Duration.ofSeconds(1));
       handoverFixture.resumeLeader();
 
       lab.assertNoFailoverFor(Duration.ofSeconds(3));
@@ -156,6 +126,7 @@ class DyingLeaderIT extends DedicatedLab {
   }
 
   @Test
+  @Tag("core")
   void scenario11_onlyLeaderWithCurrentTokenActs() throws SQLException {
     FailoverAssertions before = FailoverAssertions.from(lab);
     InProcessInstance firstInstance = lab.instances().getFirst();

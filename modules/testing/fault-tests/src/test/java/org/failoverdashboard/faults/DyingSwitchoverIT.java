@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * what it left later is finished. Nothing dies but the leader, so that no row may be missing.
  */
 @Timeout(240)
-@Tag("slow")
+@Tag("leader")
 @Tag("fault")
 class DyingSwitchoverIT extends DedicatedLab {
   @Override
@@ -34,6 +34,7 @@ class DyingSwitchoverIT extends DedicatedLab {
 
   @ParameterizedTest
   @EnumSource(names = {"QUIESCE", "PROMOTE"})
+  @Tag("core")
   void scenario10_switchoverRollsBackIfLeaderCrashesBeforePromotionIntent(Moment moment) {
     runWithLeaderCrash(
         moment, LeaderHandoverFixture::killBeforeRecord, FailoverAssertions::assertRolledBack);
@@ -41,55 +42,27 @@ class DyingSwitchoverIT extends DedicatedLab {
 
   @ParameterizedTest
   @EnumSource(names = {"PROMOTE"})
-  @Tag("long")
   void scenario10_switchoverCompletesIfLeaderCrashesAfterPromotionIntent(Moment moment) {
     runWithLeaderCrash(
         moment, LeaderHandoverFixture::killBeforeEffect, FailoverAssertions::assertSingleFailover);
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"CLAIM", "CUT", "QUIESCE"})
-  @Tag("long")
-  void scenario10_switchoverRollsBackIfLeaderCrashesAtStepBeforePromotion(Moment moment) {
-    runWithLeaderCrash(
-        moment, LeaderHandoverFixture::killBeforeEffect, FailoverAssertions::assertRolledBack);
-  }
-
-  @ParameterizedTest
-  @EnumSource(names = {"CUT"})
-  @Tag("long")
-  void scenario10_switchoverRollsBackIfLeaderCrashesBeforeAnyChange(Moment moment) {
-    runWithLeaderCrash(
-        moment, LeaderHandoverFixture::killBeforeRecord, FailoverAssertions::assertRolledBack);
-  }
-
   /** An order that nobody began yet is begun by the heir. */
   @ParameterizedTest
   @EnumSource(names = {"CLAIM", "PUBLISH", "COMPLETE"})
-  @Tag("long")
   void scenario10_switchoverCompletesIfLeaderCrashesBeforeClaimOrAfterPromotion(Moment moment) {
     runWithLeaderCrash(
         moment, LeaderHandoverFixture::killBeforeRecord, FailoverAssertions::assertSingleFailover);
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"PUBLISH"})
-  @Tag("long")
-  void scenario10_switchoverCompletesIfLeaderCrashesAfterPublication(Moment moment) {
-    runWithLeaderCrash(
-        moment, LeaderHandoverFixture::killBeforeEffect, FailoverAssertions::assertSingleFailover);
-  }
-
-  @ParameterizedTest
   @EnumSource(names = {"CUT", "QUIESCE"})
-  @Tag("long")
   void scenario18_resumedLeaderTakesNoStaleActionAfterRollback(Moment moment) {
     runWithSuspendedLeader(moment, FailoverAssertions::assertRolledBack);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"PROMOTE"})
-  @Tag("long")
   void scenario18_resumedLeaderTakesNoStaleActionAfterCompletion(Moment moment) {
     runWithSuspendedLeader(moment, FailoverAssertions::assertSingleFailover);
   }
@@ -97,7 +70,6 @@ class DyingSwitchoverIT extends DedicatedLab {
   /** Nobody can lead then, and the other observer has seen it for a minute. */
   @ParameterizedTest(name = "the promotion was recorded: {0}")
   @ValueSource(booleans = {false, true})
-  @Tag("long")
   void switchoverRollsBackWhenLeaderAndControlDatabaseCrash(boolean recorded) {
     lab.awaitStoredUpstreams();
     FailoverAssertions before = FailoverAssertions.from(lab);

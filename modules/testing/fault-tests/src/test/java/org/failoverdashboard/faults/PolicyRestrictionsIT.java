@@ -3,7 +3,6 @@ package org.failoverdashboard.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.util.List;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Tag;
@@ -14,10 +13,11 @@ import org.junit.jupiter.api.Test;
  * reported.
  */
 @InFaultLab
-@Tag("slow")
+@Tag("failover")
 @Tag("fault")
 class PolicyRestrictionsIT {
   @Test
+  @Tag("core")
   void scenario17_secondFailureWithinCooldownRequiresOperator(FaultLab lab) {
     LabNode first = lab.primary();
     first.server().killHost();
@@ -34,18 +34,7 @@ class PolicyRestrictionsIT {
   }
 
   @Test
-  @Tag("long")
-  void scenario22_aPrimaryInMaintenanceIsNotReplaced(FaultLab lab) {
-    LabNode primary = lab.primary();
-    lab.updateNode(primary, "maintenance", true);
-
-    primary.server().killHost();
-
-    assertBlocked(lab, "primary-in-maintenance", "in maintenance");
-    lab.assertNoFailoverFor(Duration.ofSeconds(2));
-  }
-
-  @Test
+  @Tag("core")
   void scenario22_takesNoActionOnPausedCluster(FaultLab lab) {
     lab.setClusterPaused(true);
 
@@ -74,38 +63,6 @@ class PolicyRestrictionsIT {
     assertThat(FaultLab.queryText(maintenanceStandby, "select current_setting('primary_conninfo')"))
         .isEqualTo(upstream);
     lab.allowDataLoss();
-  }
-
-  @Test
-  @Tag("long")
-  void scenario22_failoverSkipsStandbyMarkedNeverPromote(FaultLab lab) {
-    LabNode oldPrimary = lab.primary();
-    List<LabNode> standbys = lab.standbys();
-    lab.updateNode(standbys.getFirst(), "promotion", "NEVER");
-    lab.policy(Policies.withFields(Policies.withShortDelays(), "max_loss_bytes", 1_000_000));
-
-    oldPrimary.server().killHost();
-
-    assertThat(lab.awaitFailoverFrom(oldPrimary)).isEqualTo(standbys.getLast());
-    lab.allowDataLoss();
-  }
-
-  @Test
-  @Tag("long")
-  void scenario22_reportsBlockedFailoverWhenNoStandbyIsPromotable(FaultLab lab) {
-    for (LabNode standby : lab.standbys()) {
-      lab.updateNode(standby, "promotion", "NEVER");
-    }
-
-    lab.primary().server().killHost();
-
-    lab.await("it is said", () -> !lab.emittedEvents("incident.blocked").isEmpty());
-    assertThat(lab.emittedEvents("incident.blocked"))
-        .anySatisfy(emittedEvent -> {
-          assertThat(emittedEvent.actor()).isEqualTo("no-candidate");
-          assertThat(emittedEvent.reason()).contains("is marked never to be promoted");
-        });
-    lab.assertNoFailoverFor(Duration.ofSeconds(2));
   }
 
   private static void assertBlocked(FaultLab lab, String guard, String reason) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -13,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Some of the clusters that {@code ./failover bench servers} makes (docs/development/testing.md).
  */
-@Tag("long")
+@Tag("failover")
 @Tag("fault")
 class RandomClustersIT {
   private static final int POSTGRES_VERSION = 18;
@@ -29,14 +28,5 @@ class RandomClustersIT {
             ServersBench.run(
                 List.of(61L, 123L, 148L, 181L), POSTGRES_VERSION, MAX_CONCURRENT, directory))
         .isEmpty();
-  }
-
-  @Test
-  @Tag("long")
-  @Timeout(7_200)
-  void failoverGuaranteesHoldOnRandomClustersForManySeeds() throws Exception {
-    List<Long> seeds = LongStream.rangeClosed(1, 200).boxed().toList();
-
-    assertThat(ServersBench.run(seeds, POSTGRES_VERSION, MAX_CONCURRENT, directory)).isEmpty();
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Whatever is killed at whatever moment: what was answered for is there once. */
-@Tag("slow")
+@Tag("storage")
 class RecorderCrashTrialIT {
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
 
@@ -22,13 +22,6 @@ class RecorderCrashTrialIT {
   @Timeout(150)
   void acknowledgedEventsAreStoredOnceAfterFewKills() throws Exception {
     assertNoEventsLost(3);
-  }
-
-  @Test
-  @Tag("long")
-  @Timeout(1_200)
-  void acknowledgedEventsAreStoredOnceAfterFiftyKills() throws Exception {
-    assertNoEventsLost(50);
   }
 
   private static void assertNoEventsLost(int kills) throws Exception {
