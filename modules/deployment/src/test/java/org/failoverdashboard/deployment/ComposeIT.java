@@ -33,8 +33,8 @@ import org.yaml.snakeyaml.Yaml;
  * with the variables, commands, files and order that stand there. A release, and the PostgreSQL and
  * Redis of Debian, stand for the images.
  */
-@Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("packages")
 final class ComposeIT {
   private static final JsonMapper JSON = new JsonMapper();
   private static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();

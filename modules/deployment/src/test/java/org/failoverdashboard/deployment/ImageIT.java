@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that the image runs as an unprivileged user on a read-only file system, with real
  * PostgreSQL and Redis. It uses the host network.
  */
-@Tag("long")
+@Tag("packages")
 final class ImageIT {
   private static final Path REPOSITORY =
       Path.of(System.getProperty("failover.repository", "../..")).toAbsolutePath().normalize();

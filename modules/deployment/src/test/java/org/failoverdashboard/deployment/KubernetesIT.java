@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the commands in {@code docs/getting-started/installation.md} and {@code failover services},
  * with the chart's permissions, against a real Kubernetes API server.
  */
-@Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("kubernetes")
 final class KubernetesIT {
   private static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();
   private static final Pattern CODE_BLOCK_PATTERN = Pattern.compile("(?ms)^ *```\n(.*?)^ *```$");

@@ -11,12 +11,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that starts others all the time, as a postmaster does under load. */
 @EnabledOnOs(OS.LINUX)
+@Tag("storage")
 class ChildProcessIT {
   /** Of this test alone among all processes of the machine. */
   private static final String SLEEP_SECONDS = "98." + ProcessHandle.current().pid();

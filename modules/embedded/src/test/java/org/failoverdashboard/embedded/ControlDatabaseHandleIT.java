@@ -13,9 +13,11 @@ import java.util.Map;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("storage")
 class ControlDatabaseHandleIT {
   private static final Time TIME = new SystemTime();
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Only Linux can end the children of a parent that got no chance to say good-bye. */
 @EnabledOnOs(OS.LINUX)
-@Tag("slow")
+@Tag("storage")
 class OrphanIT {
   @TempDir private Path directory;
 

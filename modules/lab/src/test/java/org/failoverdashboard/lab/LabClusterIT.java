@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
+@Tag("storage")
 class LabClusterIT {
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(10);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);

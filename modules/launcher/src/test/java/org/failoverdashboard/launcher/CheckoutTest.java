@@ -128,7 +128,7 @@ class CheckoutTest {
           </testcase>
         </testsuite>
         """);
-    String script = "REPO=$PWD; . " + SCRIPTS.resolve("test.sh") + "; summary \"$0\"";
+    String script = "REPO=$PWD; . " + SCRIPTS.resolve("summary.sh") + "; summary \"$0\"";
 
     Process summary =
         new ProcessBuilder("bash", "-c", script, startMarker.toString())

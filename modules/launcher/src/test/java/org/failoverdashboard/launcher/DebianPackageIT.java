@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Timeout;
  * The Debian package in a Debian with nothing but what each has. There is no systemd in it: the
  * service's command is run as its unit says.
  */
-@Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("packages")
 final class DebianPackageIT {
   private static final Path LOG = Path.of("target", "debian.log").toAbsolutePath();
   private static final String NAME = "failover-dashboard";

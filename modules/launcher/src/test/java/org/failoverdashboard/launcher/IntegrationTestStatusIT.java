@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xml.sax.InputSource;
 
 /** Runs the test script with real Maven on small modules that inherit the project's POM. */
-@Tag("slow")
+@Tag("storage")
 final class IntegrationTestStatusIT {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final String SCRIPT =

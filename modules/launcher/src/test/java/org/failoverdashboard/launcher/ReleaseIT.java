@@ -43,10 +43,10 @@ import org.tukaani.xz.XZInputStream;
 
 /**
  * Tests the release from {@code ./failover package} as an unprivileged user with no tools on the
- * PATH. {@code ./failover test --long} builds the release first.
+ * PATH. {@code ./failover test --suite packages} builds the release first.
  */
-@Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("packages")
 final class ReleaseIT {
   private static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();
   private static final Path EARLIER_RELEASE =

@@ -36,6 +36,7 @@ import org.failoverdashboard.regions.api.secrets.SecretTools.KeyRotationResult;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -44,6 +45,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 /** Tests complete and interrupted key rotation with every kind of stored secret. */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("storage")
 class RotateKeyCommandIT {
   private static final Time TIME = new SystemTime();
   private static final String OLD_KEY = encodeKey("the old key has thirty-two bytes");

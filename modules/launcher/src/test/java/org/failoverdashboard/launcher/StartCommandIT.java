@@ -19,9 +19,11 @@ import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the control database checks at startup. */
+@Tag("storage")
 final class StartCommandIT {
   private static final Time TIME = new SystemTime();
 

@@ -7,9 +7,11 @@ import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nobody gets a right without a trace, whatever is killed between the right and its event. */
+@Tag("access")
 final class AccessEventsIT {
   private static final String KILL_TRIGGER_SQL =
       """

@@ -20,11 +20,13 @@ import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jws.JsonWebSignature;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What people try who mean no good, at the running program: no way in, and never a 5xx. */
+@Tag("access")
 final class AttacksIT {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final int SERVER_ERROR = 500;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.TestInstance;
  * cannot be read or written is said to be, and is no mistake of the program.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("access")
 final class DatabaseAwayIT {
   private static final int UNAVAILABLE = 503;
   private static final String PROBLEM_TYPE = "urn:failover:problem:control-database-unavailable";

@@ -18,9 +18,11 @@ import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.access.AccessRule.EntryPointType;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks every cell of the permission table against a running server. */
+@Tag("core")
 final class EveryCellIT {
   private static final int UNAUTHENTICATED = 401;
   private static final int FORBIDDEN = 403;

@@ -9,11 +9,13 @@ import java.nio.charset.StandardCharsets;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.web.system.RunningSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests unauthorized and incomplete form submissions. */
+@Tag("access")
 final class FormsIT {
   private static final JsonMapper JSON = new JsonMapper();
   private static final String NODE_PATH = "/clusters/catalog/nodes/catalog-us-west-2";

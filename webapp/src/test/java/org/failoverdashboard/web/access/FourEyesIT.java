@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * A primary of an asynchronous cluster is really dead, nothing replaces it by itself, and whoever
  * orders a failover waits for a second person.
  */
-@Tag("slow")
+@Tag("access")
 final class FourEyesIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final RunningSystem SYSTEM = RunningSystem.get();

@@ -7,9 +7,11 @@ import java.util.Optional;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the expiry and reset of temporary passwords. */
+@Tag("access")
 final class GivenPasswordIT {
   private static final String NAME = "given.jane";
   private static final String EXPIRED_MESSAGE = "Your temporary password has expired";

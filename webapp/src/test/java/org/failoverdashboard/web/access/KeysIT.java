@@ -10,9 +10,11 @@ import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The keys of programs at the running program. */
+@Tag("access")
 final class KeysIT {
   private static final JsonMapper JSON = new JsonMapper();
 

@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.system.RunningSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whoever guesses passwords of the running program. */
+@Tag("access")
 final class LockOutIT {
   private static final int GUESSES = 12;
   private static final JsonMapper JSON = new JsonMapper();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Another Open Liberty takes our access tokens by MicroProfile JWT, with nothing of ours in it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("access")
 final class MicroProfileJwtIT {
   private static final JsonMapper JSON = new JsonMapper();
   private static final String VIEWER_PATH = "seen";

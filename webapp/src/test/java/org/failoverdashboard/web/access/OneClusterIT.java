@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * all that can happen has happened. Whatever operation is added to those that answer with a part is
  * asked here too.
  */
-@Tag("slow")
+@Tag("access")
 final class OneClusterIT {
   /** Names of the other cluster, of its nodes, of where they stand, and what was said of it. */
   private static final String[] HIDDEN_TEXTS = {

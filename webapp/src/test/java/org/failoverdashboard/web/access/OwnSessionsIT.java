@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests listing and revoking one's own sessions, and the idle timeout. */
-@Tag("slow")
+@Tag("access")
 final class OwnSessionsIT {
   private static final String ME_PATH = "/api/v1/me";
   private static final String SESSIONS_PATH = "/api/v1/me/sessions";

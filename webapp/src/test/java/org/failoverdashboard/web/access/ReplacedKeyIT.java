@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The program ended, its secret key replaced, and started again: who was signed in still is. */
-@Tag("long")
+@Tag("access")
 final class ReplacedKeyIT {
   private static final String NODE_PASSWORD = "node-secret-4715-kept";
   private static final String INVENTORY_JSON =

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * logs are looked at as well.
  */
 @Order(Integer.MAX_VALUE)
+@Tag("access")
 final class SecretsInLogsIT {
   private static final JsonMapper JSON = new JsonMapper();
   private static final String WRONG_PASSWORD = "wrong-secret-4711-guessed";
@@ -52,7 +53,6 @@ final class SecretsInLogsIT {
   }
 
   @Test
-  @Tag("long")
   void jsonLogsContainNoSecrets() throws Exception {
     RunningSystem system = RunningSystem.get();
     Path directory = system.directory("json");

@@ -18,9 +18,11 @@ import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.keys.resolvers.JwksVerificationKeyResolver;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sessions at the running program, as browsers and as thieves of cookies see them. */
+@Tag("access")
 final class SessionsIT {
   private static final String ME_PATH = "/api/v1/me";
   private static final int CONCURRENT_REQUESTS = 8;

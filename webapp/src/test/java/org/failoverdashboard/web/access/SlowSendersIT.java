@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections that send their request as slowly as they can (slow loris). */
-@Tag("slow")
+@Tag("access")
 final class SlowSendersIT {
   private static final int CONNECTIONS = 1_000;
   private static final int ROUNDS = 5;

@@ -13,9 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.system.RunningSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nobody has anything to say by the WebSocket: whoever does is cut off before it costs memory. */
+@Tag("access")
 final class WebSocketAttacksIT {
   private static final int UNFINISHED_TEXT = 0x01;
   private static final int UNFINISHED_BINARY = 0x02;

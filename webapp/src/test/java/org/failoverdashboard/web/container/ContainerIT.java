@@ -53,7 +53,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Arquillian tests of injection, timers, transactions and authentication inside Liberty. */
 @ExtendWith(ArquillianExtension.class)
-@Tag("slow")
+@Tag("access")
 class ContainerIT {
   private static final InventoryEditor.Options WRITE_OPTIONS =
       new InventoryEditor.Options(false, false);

@@ -17,6 +17,7 @@ import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * fields that the stored samples of its type and version have.
  */
 @Order(Integer.MAX_VALUE - 1)
+@Tag("operations")
 class EventShapesIT {
   private final RunningSystem system = RunningSystem.get();
   private final EventSamples samples = EventSamples.load();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * The control database goes away for all observers, in every way, and the primary dies meanwhile:
  * nothing is done, everything is shown, and the failover follows by itself.
  */
-@Tag("long")
+@Tag("control-plane")
 @Tag("fault")
 final class ControlDatabaseLostIT extends FleetTestBase {
   private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(5);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The control database is failed over by turning its name to a promoted copy, and nobody stops the
  * old server, which goes on taking writes.
  */
-@Tag("long")
+@Tag("control-plane")
 @Tag("fault")
 final class ControlDatabaseMovesIT {
   private static final String OLD_ADDRESS = "127.0.201.1";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Somebody watches a region being emptied, and the leader's process is killed meanwhile. */
-@Tag("long")
+@Tag("instances")
 @Tag("fault")
 final class LeaderDiesInMoveIT extends FleetTestBase {
   /** Until a killed observer runs again, or an old primary was copied, on a busy machine. */

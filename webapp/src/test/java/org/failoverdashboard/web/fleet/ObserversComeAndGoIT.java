@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Observers come and go while the others run, who are told nothing. */
-@Tag("long")
+@Tag("instances")
 @Tag("fault")
 final class ObserversComeAndGoIT extends FleetTestBase {
   /** Far below the six seconds after which a lease runs out by itself. */

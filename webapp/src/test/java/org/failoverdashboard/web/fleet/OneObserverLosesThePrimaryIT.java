@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Observers lose the primary, which its standbys still hear: nothing may be done. */
-@Tag("long")
+@Tag("instances")
 @Tag("fault")
 final class OneObserverLosesThePrimaryIT extends FleetTestBase {
   private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(6);

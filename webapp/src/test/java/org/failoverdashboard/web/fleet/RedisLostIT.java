@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Redis goes away for all observers: what is decided and pushed goes on without it. */
-@Tag("long")
+@Tag("control-plane")
 @Tag("fault")
 final class RedisLostIT extends FleetTestBase {
   private static final Duration SLOW_LATENCY = Duration.ofSeconds(2);
@@ -37,7 +37,6 @@ final class RedisLostIT extends FleetTestBase {
   }
 
   @Test
-  @Tag("long")
   void failsOverAndPushesLiveUpdatesWhileRedisIsSlow() throws SQLException {
     fleet.instances().forEach(it -> it.network().redisProxy().latency(SLOW_LATENCY));
     assertFailsOverAndPushes();

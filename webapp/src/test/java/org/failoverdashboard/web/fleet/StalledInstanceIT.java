@@ -14,29 +14,14 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.monitoring.domain.NodeMonitor;
-import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.lb.HaproxyAgent;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Stops threads inside one of three real instances. */
+@Tag("instances")
 @Tag("fault")
-@Tag("slow")
-final class StalledInstanceIT {
-  @AutoClose private static InstanceFleet fleet;
-
-  @BeforeAll
-  static void start() {
-    fleet = new InstanceFleet(Programs.REPOSITORY);
-  }
-
-  @BeforeEach
-  void awaitHealthy() {
-    fleet.heal();
-  }
+final class StalledInstanceIT extends FleetTestBase {
 
   @Test
   void leaderProbesAndFailsOverWhileItsCarrierThreadsArePinned() throws Exception {

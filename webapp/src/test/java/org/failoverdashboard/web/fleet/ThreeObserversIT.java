@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three observers, each probing for itself, who know each other without having been told. */
-@Tag("long")
+@Tag("instances")
 @Tag("fault")
 final class ThreeObserversIT extends FleetTestBase {
 

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Timeout;
  * Observers are upgraded one after the other, as {@code docs/operations/backup-and-upgrade.md}
  * says.
  */
-@Tag("long")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Tag("upgrade")
 @Tag("fault")
 final class UpgradeOneByOneIT {
   /** The release before, unpacked, or a checkout of it that was built. */
@@ -31,8 +31,8 @@ final class UpgradeOneByOneIT {
     assertTrue(
         Files.isDirectory(PREVIOUS_BUILD),
         "No upgrade one by one is tried: the release before is not in " + PREVIOUS_BUILD);
-    InstanceFleet fleet = new InstanceFleet(PREVIOUS_BUILD);
-    try (LabWriter writer = fleet.startWriter()) {
+    try (InstanceFleet fleet = new InstanceFleet(PREVIOUS_BUILD);
+        LabWriter writer = fleet.startWriter()) {
       for (FleetInstance oldInstance : fleet.instances()) {
         oldInstance.liberty().stop();
         fleet.remove(oldInstance);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * Thousands of requests that chance made from the description of the interface: none is answered
  * with 5xx, none shows the inside of the program, none hangs.
  */
-@Tag("slow")
+@Tag("operations")
 final class FuzzIT {
   private static final int CONCURRENCY = 4;
   private static final int MAX_REPORTED = 25;
@@ -68,9 +68,11 @@ final class FuzzIT {
   }
 
   @Test
-  @Tag("long")
+  @Tag("bench")
   void longFuzzRunCausesNoServerErrors() throws Exception {
-    fuzz(Long.getLong("failover.fuzz.seed", 2), 50_000);
+    fuzz(
+        Long.getLong("failover.fuzz.seed", 2),
+        Integer.getInteger("failover.fuzz.requests", 50_000));
   }
 
   private void fuzz(long seed, int count) throws Exception {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Every way into the program, and every way from it, over TLS. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("identity")
 final class EncryptedIT {
   private static final byte HANDSHAKE_RECORD = 22;
 

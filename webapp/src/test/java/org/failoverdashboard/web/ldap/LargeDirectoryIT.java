@@ -18,6 +18,7 @@ import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.access.Browser;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * departments, and departments in divisions, which alone have rights. The program is set up as
  * docs/operations/authentication.md shows it.
  */
-@Tag("long")
+@Tag("identity")
 final class LargeDirectoryIT {
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   private static final JsonMapper JSON = new JsonMapper();
@@ -50,21 +51,34 @@ final class LargeDirectoryIT {
   }
 
   @Test
-  void nestedGroupGrantsResolveQuickly(@TempDir Path directory) throws Exception {
+  void nestedGroupGrantsResolve(@TempDir Path directory) throws Throwable {
+    withDirectory(directory, server -> signInAndAssertGrants(server, WARMUP_COUNT));
+  }
+
+  @Test
+  @Tag("bench")
+  void nestedGroupGrantsResolveQuickly(@TempDir Path directory) throws Throwable {
+    withDirectory(directory, LargeDirectoryIT::measureSignIns);
+  }
+
+  private static void withDirectory(Path directory, ThrowingConsumer<DashboardServer> test)
+      throws Throwable {
     try (OpenLdap ldap = OpenLdap.start(directory, buildLdif())) {
       DashboardServer dashboardServer =
           CompanyProgram.startServer(directory.resolve("program"), ldap.environment());
       try {
-        measureSignIns(dashboardServer);
+        test.accept(dashboardServer);
       } finally {
         dashboardServer.kill();
       }
     }
   }
 
-  private static void measureSignIns(DashboardServer dashboardServer) throws Exception {
+  /** Returns the duration of each sign-in, in nanoseconds. */
+  private static List<Long> signInAndAssertGrants(DashboardServer dashboardServer, int count)
+      throws Exception {
     List<Long> durations = new ArrayList<>();
-    for (int user = 0; durations.size() < WARMUP_COUNT + SAMPLE_COUNT; user++) {
+    for (int user = 0; durations.size() < count; user++) {
       Set<String> expectedGrants = expectedGrants(user);
       if (expectedGrants.isEmpty()) {
         continue;
@@ -75,11 +89,16 @@ final class LargeDirectoryIT {
       durations.add(System.nanoTime() - startedAt);
       assertThat(fetchGrants(browser)).as("person" + user).isEqualTo(expectedGrants);
     }
+    return durations;
+  }
+
+  private static void measureSignIns(DashboardServer dashboardServer) throws Exception {
+    List<Long> durations = signInAndAssertGrants(dashboardServer, WARMUP_COUNT + SAMPLE_COUNT);
     List<Long> sortedDurations = new ArrayList<>(durations.subList(WARMUP_COUNT, durations.size()));
     Collections.sort(sortedDurations);
     OUT.printf(
         Locale.ROOT,
-        "Signing in by a directory of %d people and %d groups: median %d ms, 95 %% within %d ms%n",
+        "Result: Sign-in through a directory of %d users and %d groups: median %d ms, 95 %% within %d ms%n",
         USER_COUNT,
         TEAM_COUNT + DEPARTMENT_COUNT + DIVISIONS.size(),
         millis(sortedDurations.get(SAMPLE_COUNT / 2)),

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * browser.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("identity")
 final class LdapIT {
   private static final String ME_PATH = "/api/v1/me";
   private static final String INVALID_MESSAGE = "Incorrect username or password";

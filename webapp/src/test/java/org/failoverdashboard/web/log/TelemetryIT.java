@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Somebody has the log sent on, as docs/operations/monitoring.md says. */
-@Tag("long")
+@Tag("alerts")
 final class TelemetryIT {
   private static final String COLLECTOR_URL = "http://collector:4318";
 

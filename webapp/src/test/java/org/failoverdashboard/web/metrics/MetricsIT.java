@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What docs/metrics says of metrics is what the program tells; Prometheus' own promtool understands
  * its rules, its dashboards and the list of exporters.
  */
-@Tag("slow")
+@Tag("alerts")
 final class MetricsIT {
   private static final Path DOCS = Path.of("..", "docs");
   private static final Path METRICS_DIRECTORY = DOCS.resolve("metrics");
@@ -155,7 +155,6 @@ final class MetricsIT {
   }
 
   @Test
-  @Tag("slow")
   void lagAnalysisIsExportedOnlyDuringLag() {
     duringLag(() -> {
       assertThat(catalogSeries())
@@ -242,7 +241,6 @@ final class MetricsIT {
 
   /** The readiness checks do not run during an outage, so their last result stays clean. */
   @Test
-  @Tag("long")
   void clusterWithLostPrimaryIsReportedNotReady() {
     system.dashboard().awaitHealthy();
     LabNode primary = system.catalog().primary().orElseThrow();
@@ -279,7 +277,6 @@ final class MetricsIT {
   }
 
   @Test
-  @Tag("long")
   void prometheusFindsTheExportersOfAllServers() throws Exception {
     DashboardServer dashboardServer = system.dashboard().program();
     Path configuration = system.directory("metrics").resolve("prometheus.yml");

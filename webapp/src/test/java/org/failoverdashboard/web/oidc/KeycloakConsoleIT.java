@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Registers the program at a Keycloak that does not know it, as somebody does who has
  * docs/operations/authentication.md and nothing else: each thing that is clicked on is named there.
  */
-@Tag("long")
+@Tag("identity")
 final class KeycloakConsoleIT {
   private static final Path DOCUMENT = Path.of("../docs/operations/authentication.md");
   private static final String CLIENT_ID = "failover-dashboard";

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** Tests OIDC sign-in and sign-out with Keycloak in Chromium. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("slow")
+@Tag("identity")
 final class OidcConfigurationIT {
   private static final String PASSWORD = "company secret 1";
   private static final JsonMapper JSON = new JsonMapper();

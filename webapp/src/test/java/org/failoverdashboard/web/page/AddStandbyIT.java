@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Follows the "Add a standby" guide from an empty host to a streaming standby. */
-@Tag("slow")
+@Tag("forms")
 final class AddStandbyIT extends BrowserTestBase {
   @Test
   void emptyHostBecomesStreamingStandby() throws IOException, InterruptedException {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests channel setup, routing, acknowledgment and silences using only the keyboard. */
-@Tag("long")
+@Tag("alerts")
 final class AlertsPageIT {
   private static final String ALERTS =
       """

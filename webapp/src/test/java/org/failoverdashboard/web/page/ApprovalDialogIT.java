@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests two-person approval of a forced failover in the browser. */
-@Tag("slow")
+@Tag("forms")
 final class ApprovalDialogIT extends BrowserTestBase {
   private static final String NAME = "dialog.ann";
   private static final String TEMPORARY_PASSWORD = "a given password of ann";

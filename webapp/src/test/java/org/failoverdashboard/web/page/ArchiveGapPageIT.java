@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Shows and dismisses a stored archive gap. WalArchiveIT tests how gaps are found. */
-@Tag("long")
+@Tag("forms")
 final class ArchiveGapPageIT {
   private final RunningSystem system = RunningSystem.get();
   private final DashboardServer server = system.dashboard().program();

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the error pages for unknown or invalid URLs. */
-@Tag("long")
+@Tag("forms")
 final class BadAddressesIT extends BrowserTestBase {
   @ParameterizedTest
   @ValueSource(

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that forms show errors next to their fields and keep the input. */
-@Tag("long")
+@Tag("forms")
 final class BadInputIT extends BrowserTestBase {
   BadInputIT() {
     super(BrowserProfile.PHONE);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the circuit breaker's notice and release, with three of five clusters unreachable. */
-@Tag("long")
+@Tag("forms")
 final class CircuitBreakerPageIT extends BrowserTestBase {
   private static final String IMPORT_PATH = "/api/v1/inventory/import?dry_run=false";
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the PgBouncer and DNS forms. */
-@Tag("slow")
+@Tag("forms")
 final class ClientRoutingFormsIT extends BrowserTestBase {
   private static final String PAGE_PATH = "/inventory/clusters/catalog/clients";
 

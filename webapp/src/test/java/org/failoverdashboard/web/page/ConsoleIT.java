@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests configuration changes in Liberty's Admin Center at run time. */
-@Tag("long")
+@Tag("identity")
 final class ConsoleIT {
   private static final String PASSWORD = "of the console";
   private static final double TIMEOUT_MS = Duration.ofMinutes(4).toMillis();

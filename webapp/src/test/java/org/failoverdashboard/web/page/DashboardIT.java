@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the dashboard in a browser against a real installation. */
+@Tag("pages")
 final class DashboardIT extends BrowserFaultTestBase {
   @Test
   void primaryFailureShowsIncidentWithoutReload() {
@@ -66,7 +67,6 @@ final class DashboardIT extends BrowserFaultTestBase {
   }
 
   @Test
-  @Tag("slow")
   void clusterPageShowsNewPrimaryAndRejoinedStandby() {
     dashboardBrowser.signIn("/clusters/catalog/replication");
     assertThat(nodeRows("STREAMING")).hasCount(1);
@@ -247,7 +247,6 @@ final class DashboardIT extends BrowserFaultTestBase {
   }
 
   @Test
-  @Tag("slow")
   void showsDataAgeWhileOfflineAndReconnects() {
     dashboardBrowser.signIn("/");
     assertThat(page.locator("#link")).containsText("Live");
@@ -263,7 +262,6 @@ final class DashboardIT extends BrowserFaultTestBase {
   }
 
   @Test
-  @Tag("slow")
   void chartsBackfillAfterReconnect() {
     dashboardBrowser.signIn("/clusters/orders/replication").awaitLive();
     assertThat(dashboardBrowser.find("#charts canvas")).hasCount(4);
@@ -278,7 +276,6 @@ final class DashboardIT extends BrowserFaultTestBase {
   }
 
   @Test
-  @Tag("slow")
   void chartsRetryFailedRequest() {
     page.route("**/clusters/orders/samples", Route::abort, new Page.RouteOptions().setTimes(1));
 

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that empty states suggest a next step. */
+@Tag("pages")
 final class EmptyPagesIT extends BrowserTestBase {
   @Test
   void emptyOverviewShowsSetupChecklist() {

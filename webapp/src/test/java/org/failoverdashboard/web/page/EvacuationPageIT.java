@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests region evacuation and failback at desktop and phone sizes. */
-@Tag("long")
+@Tag("regions")
 final class EvacuationPageIT {
   /** Maximum number of Tab presses to reach a control. */
   private static final int MAX_TAB_PRESSES = 80;

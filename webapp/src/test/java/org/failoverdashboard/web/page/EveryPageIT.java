@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks every page with axe and takes screenshots in light, dark and phone layouts. */
-@Tag("slow")
+@Tag("pages")
 final class EveryPageIT {
   /** Two rows, and one, in pixels. */
   private static final double MAX_BAR_HEIGHT = 100;
@@ -71,7 +71,6 @@ final class EveryPageIT {
 
   @ParameterizedTest
   @EnumSource(names = {"LIGHT", "DARK"})
-  @Tag("long")
   void everyPageIsAccessibleOnDesktop(BrowserProfile browserProfile) {
     everyPageIsAccessibleFitsScreenAndRunsWithoutErrors(browserProfile);
   }
@@ -116,7 +115,6 @@ final class EveryPageIT {
 
   @ParameterizedTest
   @ValueSource(ints = {1_366, 1_920})
-  @Tag("long")
   void everyPageFitsDesktopScreens(int width) {
     for (BrowserProfile browserProfile :
         new BrowserProfile[] {BrowserProfile.LIGHT, BrowserProfile.DARK}) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With real faults, the state, the cause and the next action are current and need no scrolling. */
-@Tag("slow")
+@Tag("pages")
 final class FirstScreenIT extends BrowserFaultTestBase {
   /** Keeps the page busy, and records the last render that called the node a live primary. */
   private static final String WATCH_BUSY_PAGE_SCRIPT =

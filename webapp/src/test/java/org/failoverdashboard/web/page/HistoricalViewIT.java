@@ -29,7 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Compares the live view of a failover with its history in REST, replay and historical pages. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("pages")
 final class HistoricalViewIT {
   /** A push of readiness reads the clock, then the view; a busy machine may stop it in between. */
   private static final long TOLERANCE_MS = 20;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that urgent incidents stay visible when there are many. */
-@Tag("slow")
+@Tag("pages")
 final class IncidentBannersIT extends BrowserTestBase {
   private final IncidentMessageFixture messageFixture =
       new IncidentMessageFixture(

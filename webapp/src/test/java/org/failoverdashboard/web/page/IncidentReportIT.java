@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the incident report after a real failover. */
-@Tag("slow")
+@Tag("pages")
 final class IncidentReportIT extends BrowserFaultTestBase {
   @Test
   void reportShowsIncidentAndAcceptsNotesAndFollowUps() {
@@ -158,7 +158,6 @@ final class IncidentReportIT extends BrowserFaultTestBase {
 
   /** The incident lasts over 10 s, so durations must not be shown in milliseconds. */
   @Test
-  @Tag("long")
   void recoveredPrimaryIsReportedAsFalseAlarm() {
     LabNode silentPrimary = system.catalog().primary().orElseThrow();
     dashboardBrowser.signIn("/").awaitLive();

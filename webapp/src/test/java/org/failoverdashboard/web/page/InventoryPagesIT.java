@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests editing the inventory in the browser. */
-@Tag("slow")
+@Tag("forms")
 final class InventoryPagesIT extends BrowserTestBase {
   private static final String DISCOVERED_PATH = "/clusters/found";
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the pages and the CLI explain real lag, with the demo's lag warning and load. */
-@Tag("slow")
+@Tag("pages")
 final class LagDisplayIT extends BrowserTestBase {
   private static final String IMPORT_PATH = "/api/v1/inventory/import?dry_run=false";
 
@@ -86,7 +86,6 @@ final class LagDisplayIT extends BrowserTestBase {
   }
 
   @Test
-  @Tag("long")
   void suggestedSqlStatementResumesPausedReplay() throws Exception {
     SqlClient.on(standby).execute("select pg_wal_replay_pause()");
     page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(ColorScheme.DARK));
@@ -103,7 +102,6 @@ final class LagDisplayIT extends BrowserTestBase {
   }
 
   @Test
-  @Tag("long")
   void disconnectedStandbyShowsForecastOfWalRemoval() throws Exception {
     simulate("outage");
     String forecast = standby.name() + " can lose the WAL it needs";

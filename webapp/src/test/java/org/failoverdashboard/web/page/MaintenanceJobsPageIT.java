@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a rebuild and a rolling restart from the cluster page. */
-@Tag("slow")
+@Tag("forms")
 final class MaintenanceJobsPageIT extends BrowserTestBase {
   private LabNode primary;
   private LabNode standby;

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The overview of a thousand regions, whose messages come from the test instead of the server. */
-@Tag("slow")
+@Tag("pages")
 final class ManyRegionsIT {
   private static final int REGION_COUNT = 1_000;
 

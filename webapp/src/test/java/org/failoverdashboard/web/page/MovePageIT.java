@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the progress page of an evacuation of 100 clusters. */
-@Tag("long")
+@Tag("regions")
 final class MovePageIT {
   private static final int CLUSTER_COUNT = 100;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * Tests on-call workflows against real faults: pages must be accurate and offer the next action, at
  * desktop and phone sizes.
  */
-@Tag("slow")
+@Tag("forms")
 final class OnCallIT extends BrowserFaultTestBase {
   /** One that ended a moment ago is shown beside it. */
   private static final String OPEN_INCIDENT_SELECTOR =
@@ -262,7 +262,6 @@ final class OnCallIT extends BrowserFaultTestBase {
   }
 
   @Test
-  @Tag("long")
   void cooldownShowsCountdownAndCanBeOverridden() {
     try {
       dashboardBrowser.signIn("/").awaitLive();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the operation dialogs of the cluster page. */
-@Tag("slow")
+@Tag("core")
 final class OperationDialogsIT extends BrowserFaultTestBase {
   /** Maximum number of Tab presses to reach a control. */
   private static final int MAX_TAB_PRESSES = 60;
@@ -43,7 +43,6 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
   }
 
   @Test
-  @Tag("long")
   void switchoverRunsOnceWhenResubmittedAfterLostResponse() {
     LabNode oldPrimary = system.orders().primary().orElseThrow();
     dashboardBrowser.signIn("/clusters/orders").awaitLive();
@@ -204,7 +203,6 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
   }
 
   @Test
-  @Tag("long")
   void previewRefreshesWhileDialogIsOpen() {
     LabNode primary = system.catalog().primary().orElseThrow();
     LabNode standby =

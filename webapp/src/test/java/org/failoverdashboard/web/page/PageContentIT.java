@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests page content for healthy clusters and for a frozen standby. */
-@Tag("slow")
+@Tag("pages")
 final class PageContentIT extends BrowserFaultTestBase {
   /** Of {@link Chromium}'s visitors. */
   private static final ZoneId BROWSER_ZONE = ZoneId.of("Europe/Berlin");

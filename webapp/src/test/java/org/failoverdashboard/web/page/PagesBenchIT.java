@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * How the overview of a thousand regions feels in Chromium: {@code ./failover bench pages}. The
  * page comes from the server, its messages from here, so that nothing but the browser is measured.
  */
-@Tag("long")
+@Tag("bench")
 final class PagesBenchIT {
   private static final int REGION_COUNT = 1_000;
   private static final int LOAD_COUNT = 5;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests time range charts at desktop and phone sizes. */
-@Tag("slow")
+@Tag("pages")
 final class RangeChartsIT extends BrowserTestBase {
   private static final Pattern FIXED_RANGE_PATTERN = Pattern.compile(".*[?&]from=.*&to=.*");
 
@@ -99,7 +99,6 @@ final class RangeChartsIT extends BrowserTestBase {
   }
 
   @Test
-  @Tag("long")
   void chartsShowWhenStandbyStartedLagging() throws SQLException {
     LabNode primary = system.catalog().primary().orElseThrow();
     LabNode standby =

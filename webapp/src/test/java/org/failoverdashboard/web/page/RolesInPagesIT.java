@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests user management and role-dependent page content. */
-@Tag("slow")
+@Tag("access")
 final class RolesInPagesIT extends BrowserTestBase {
   private static final String TEMPORARY_PASSWORD = "given by somebody else 1";
   private static final String PASSWORD = "chosen by myself 2 alone";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests scheduling, canceling and running a scheduled switchover. */
-@Tag("slow")
+@Tag("forms")
 final class ScheduledSwitchoverPageIT extends BrowserTestBase {
   private static final String SCHEDULES_PATH = "/api/v1/clusters/catalog/appointments";
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests editing tags and filtering by them on a phone. */
-@Tag("slow")
+@Tag("forms")
 final class TagsIT extends BrowserTestBase {
   private static final String IMPORT_PATH = "/api/v1/inventory/import";
 

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** Regions are emptied to the end, and brought home again, while clients write to every cluster. */
-@Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("regions")
 final class RegionMovesIT {
   private static final List<String> MOVABLE_CLUSTERS = List.of("ledger", "search", "shop", "stock");
 

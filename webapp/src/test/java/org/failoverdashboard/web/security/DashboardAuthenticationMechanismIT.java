@@ -21,11 +21,13 @@ import java.util.stream.Stream;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the running program answers to those who did not sign in, and to other sites. */
+@Tag("access")
 final class DashboardAuthenticationMechanismIT {
   /** The first five cost nothing, the one after it a second in which none is looked at. */
   private static final int GUESSES = 12;

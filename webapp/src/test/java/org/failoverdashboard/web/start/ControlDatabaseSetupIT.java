@@ -10,10 +10,12 @@ import java.util.concurrent.Executors;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.fixtures.ControlPostgres;
 import org.failoverdashboard.fixtures.Eventually;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
+@Tag("storage")
 final class ControlDatabaseSetupIT {
   @Test
   void startsWhileAnotherInstanceCreatesAPartition(@TempDir Path directory) throws Exception {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The program with a control database in which its role may not make tables. */
-@Tag("long")
+@Tag("storage")
 final class RefusedTablesIT {
 
   private final Time time = new SystemTime();

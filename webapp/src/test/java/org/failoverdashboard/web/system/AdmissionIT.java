@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.util.Optional;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real servers are checked, discovered and asked for their rights over REST. */
+@Tag("operations")
 final class AdmissionIT extends UnchangedInventory {
   @Test
   void rejectsUnmonitorableServerAndNamesTheOffendingField()

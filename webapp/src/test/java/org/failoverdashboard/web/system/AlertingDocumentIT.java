@@ -6,9 +6,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Channels and routes in the document of the inventory. */
+@Tag("alerts")
 final class AlertingDocumentIT {
   private static final String IMPORT_PATH = "/inventory/import";
   private static final String YAML = "application/yaml";

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * What people have to know is caused for real. Every kind of channel hears of it once, in words for
  * the lock screen of a phone, and of its end. {@link LostRegionIT} does so for a whole region.
  */
-@Tag("long")
+@Tag("alerts")
 final class AlertsIT {
   /** What lasts a minute is an alert, and what is gone for ten seconds is over. */
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -92,6 +92,7 @@ final class AlertsIT {
 
   /** From the proof that a primary is lost to the message. */
   @Test
+  @Tag("bench")
   void alertArrivesWithinASecond() throws IOException, InterruptedException {
     List<Duration> latencies = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
@@ -106,9 +107,10 @@ final class AlertsIT {
       }
     }
 
-    assertThat(latencies.stream().sorted().toList().get(2))
-        .as("median of %s", latencies)
-        .isLessThanOrEqualTo(Duration.ofSeconds(1));
+    Duration median = latencies.stream().sorted().toList().get(2);
+    System.out.printf(
+        "Result: From a confirmed failure to its alert: median %d ms%n", median.toMillis());
+    assertThat(median).as("median of %s", latencies).isLessThanOrEqualTo(Duration.ofSeconds(1));
   }
 
   /** When the last loss of a primary was proved. */

@@ -11,11 +11,13 @@ import java.sql.Statement;
 import java.util.Objects;
 import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.embedded.PostgresServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The user and password with which the running program works can append to history, no more. */
+@Tag("storage")
 class AppendOnlyProgramIT {
   private final RunningSystem system = RunningSystem.get();
 

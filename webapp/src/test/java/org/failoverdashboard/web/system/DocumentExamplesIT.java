@@ -31,9 +31,11 @@ import org.failoverdashboard.web.system.AdminRestClient.Answer;
 import org.failoverdashboard.web.table.CsvServerList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the commands, API calls and SQL statements of the documentation against a real instance. */
+@Tag("core")
 final class DocumentExamplesIT {
   private static final Path ROOT = Path.of("..");
   private static final JsonMapper JSON = new JsonMapper();

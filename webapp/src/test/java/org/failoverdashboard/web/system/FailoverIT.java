@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The main job, from outside: a primary's host dies, and a standby takes over. */
-@Tag("fault")
+@Tag("core")
 final class FailoverIT {
   private final RunningSystem system = RunningSystem.get();
 

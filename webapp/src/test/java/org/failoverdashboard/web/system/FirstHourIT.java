@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows the manual setup and the rejoin page as a new user would. {@code ./failover test --long}
- * builds all that is run here before; other tests of this module may run before the launcher is
- * there.
+ * Follows the manual setup and the rejoin page as a new user would. {@code ./failover test --suite
+ * setup} builds all that is run here before; other tests of this module may run before the launcher
+ * is there.
  */
-@Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("setup")
 final class FirstHourIT {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final String PASSWORD = "watch-7431";

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A real HAProxy asks the program which node takes writes. */
-@Tag("slow")
+@Tag("routing")
 @Tag("fault")
 final class HaproxyIT {
   private final RunningSystem system = RunningSystem.get();

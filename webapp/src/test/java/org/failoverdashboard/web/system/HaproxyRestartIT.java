@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A real HAProxy, set up by what the manual shows, is restarted while the program is away. Servers
  * and the program are played: three that say their name, and one that knows who leads.
  */
-@Tag("slow")
+@Tag("routing")
 final class HaproxyRestartIT {
   private static final List<String> SERVERS = List.of("billing-1", "billing-2", "billing-3");
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

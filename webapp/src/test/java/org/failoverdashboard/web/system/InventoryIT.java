@@ -12,11 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The inventory over REST, on the real program and its real control database. */
+@Tag("operations")
 final class InventoryIT extends UnchangedInventory {
   private static final String YAML = "application/yaml";
   private static final String LOCATION_JSON = "\"name\":\"Here\",\"latitude\":1,\"longitude\":2";

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A drill with a real fault: the primary of a lab's cluster is cut off on purpose. */
-@Tag("slow")
+@Tag("operations")
 final class LabDrillIT {
   private static final String IMPORT_PATH = "/api/v1/inventory/import?dry_run=false";
   private static final String DRILL_PATH = "/api/v1/clusters/orders/drill";

@@ -12,9 +12,11 @@ import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The order that has commits wait for a standby, on real servers. */
+@Tag("operations")
 final class LoseNothingIT extends UnchangedInventory {
   /** Of three servers whose commits wait for nobody, one standby streaming under another name. */
   @Test

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A region falls silent with the primaries of twelve clusters, and comes back. */
-@Tag("long")
+@Tag("regions")
 @Tag("fault")
 final class LostRegionIT {
   private static final String LOST_REGION = "eu-central-1";

@@ -22,12 +22,14 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.writers.CommitGap;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Orders as people send them: a switchover from outside, and what is refused. */
+@Tag("core")
 final class OrderedSwitchoverIT {
   private static final String JSON = "application/json";
   private static final String REASON_JSON = "{\"reason\": \"to try it\"}";

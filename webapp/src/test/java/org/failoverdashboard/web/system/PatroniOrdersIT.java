@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What people send for a cluster that Patroni decides about, which a stand-in answers for here. */
+@Tag("managers")
 final class PatroniOrdersIT {
   private static final String JSON = "application/json";
   private static final String REASON_JSON = "{\"reason\": \"to try it\"}";

@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.failoverdashboard.lab.LabNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Pauses, maintenance and the storm brake over REST. */
+@Tag("operations")
 final class PausesIT extends UnchangedInventory {
   private static final String REASON_JSON = "{\"reason\": \"a new kernel\"}";
 

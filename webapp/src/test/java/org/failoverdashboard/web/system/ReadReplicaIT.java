@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The program with a real standby of its control database: what it says of what it read where. */
-@Tag("long")
+@Tag("storage")
 class ReadReplicaIT {
   private static final String HEADER = "Failover-Read-From";
 

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows the quickstart on Debian hosts with real sshd, then breaks and repairs the result. Each
  * stage builds on the last.
  */
-@Tag("slow")
-@Tag("fault")
 @Timeout(value = 12, unit = TimeUnit.MINUTES)
+@Tag("setup")
+@Tag("fault")
 final class SetupIT {
   private static final String REPAIR_COMMAND = "setup 10.77.0.2 --yes";
   private static final String FILE_LISTING_COMMAND =

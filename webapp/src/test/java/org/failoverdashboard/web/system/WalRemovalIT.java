@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Stops a standby under each kind of retention limit, and writes WAL until it is lost. */
-@Tag("long")
+@Tag("rejoin")
 final class WalRemovalIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends notifications to a real Uvicorn and through a real Tinyproxy. */
-@Tag("long")
 @Timeout(120)
+@Tag("alerts")
 class HttpServersIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

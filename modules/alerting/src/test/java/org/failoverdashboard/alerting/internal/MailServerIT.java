@@ -24,8 +24,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests TLS delivery to a real mail server with a certificate from a private CA. */
-@Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("alerts")
 class MailServerIT {
   private final SystemTime time = new SystemTime();
   private Exim server;

@@ -65,6 +65,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +75,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests delivery from two instances to working and failing receivers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("alerts")
 class NotificationDispatcherIT {
   private static final Actor ANN = Actor.person("ann");
   private static final LiveClusterViews NO_CLUSTERS =

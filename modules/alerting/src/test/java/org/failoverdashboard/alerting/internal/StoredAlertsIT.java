@@ -33,11 +33,13 @@ import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("alerts")
 class StoredAlertsIT {
   private static final Actor INSTANCE_ACTOR = Actor.observer("one");
   private static final Actor ANN = Actor.person("ann");

@@ -17,12 +17,14 @@ import org.failoverdashboard.fixtures.ReadyDatabase;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@link Transactions} here, because the PostgreSQL fixture depends on its module. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("alerts")
 class TransactionsIT {
   private static final String INSERT_SQL = "insert into item values (1)";
   private static final String SELECT_SQL = "select id from item";

@@ -30,9 +30,11 @@ import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a circuit breaker release applies once on every instance. */
+@Tag("operations")
 class CircuitBreakerReleaseIT extends LeaderClusterFixture {
   private static final MassFailureDetector.Limits TRIP_ON_FIRST_FAILURE =
       new MassFailureDetector.Limits(1, 1, Duration.ofMinutes(1), Duration.ofHours(1));

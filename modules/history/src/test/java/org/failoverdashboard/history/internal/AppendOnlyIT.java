@@ -12,11 +12,13 @@ import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever a connection tries that the program has: history stays as it is. */
+@Tag("storage")
 class AppendOnlyIT extends StoredHistory {
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
 

@@ -13,8 +13,10 @@ import org.failoverdashboard.history.api.events.HashChainReport;
 import org.failoverdashboard.history.api.events.HashChainReport.InvalidEvent;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("storage")
 class ChainWalkIT extends StoredHistory {
   private final TestEvents events = new TestEvents();
 

@@ -34,9 +34,11 @@ import org.failoverdashboard.history.internal.incidents.DefaultIncidentNoteServi
 import org.failoverdashboard.history.internal.incidents.ProtectionTracker;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.errors.StaleVersionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What several people write on the same thing at the same time. */
+@Tag("storage")
 class DefaultIncidentNoteServiceIT extends StoredHistory {
   private static final Time TIME = new SystemTime();
 

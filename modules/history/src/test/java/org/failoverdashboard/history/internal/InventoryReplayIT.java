@@ -23,9 +23,11 @@ import org.failoverdashboard.history.api.playback.InventoryVerification.Differen
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.retention.EventRetention;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The inventory made anew from its events, however many of those are gone. */
+@Tag("storage")
 class InventoryReplayIT extends StoredHistory {
   private static final Time TIME = new SystemTime();
   private static final String DUBLIN_STREAM = "region:eu-west-1";

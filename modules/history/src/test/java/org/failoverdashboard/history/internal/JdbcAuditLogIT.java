@@ -21,11 +21,13 @@ import org.failoverdashboard.history.internal.audit.JdbcAuditLog;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("storage")
 class JdbcAuditLogIT extends StoredHistory {
   private static final Actor ANN = Actor.person("ann");
   private static final Actor BOT = new Actor("key", "deploy");

@@ -14,8 +14,10 @@ import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.internal.events.JdbcEventSubscriptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("storage")
 class JdbcEventSubscriptionsIT extends StoredHistory {
   private static final Set<String> NUMBERED_TYPES = Set.of("test.numbered");
 

@@ -40,8 +40,10 @@ import org.failoverdashboard.regions.api.inventory.Region;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("storage")
 class JdbcPointInTimeServiceIT extends StoredHistory {
   private static final Time TIME = new SystemTime();
 

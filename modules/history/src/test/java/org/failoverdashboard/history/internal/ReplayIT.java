@@ -21,11 +21,13 @@ import org.failoverdashboard.core.api.IncidentPhase;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Whoever starts has no projection: what it makes of the store must be what was seen live, byte for
  * byte.
  */
+@Tag("storage")
 class ReplayIT extends StoredHistory {
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   private static final int EVENT_COUNT = 600;

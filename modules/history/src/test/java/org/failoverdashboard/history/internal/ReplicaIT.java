@@ -23,12 +23,14 @@ import org.failoverdashboard.lab.SqlClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reading from a real standby, and from the primary where that is better. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("storage")
 class ReplicaIT {
   private static final Time TIME = new SystemTime();
   private static final Duration MAX_LAG = Duration.ofMillis(1_500);

@@ -56,7 +56,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What goes after two years, and what stays all the same; by the program's own connection. */
-@Tag("slow")
+@Tag("storage")
 class RetentionIT extends StoredHistory {
   private static final Time TIME = new SystemTime();
   private static final String ORDERS_STREAM = "cluster:orders";
@@ -122,7 +122,6 @@ class RetentionIT extends StoredHistory {
   }
 
   @Test
-  @Tag("long")
   void purgesManyStreamsInBatches() throws SQLException {
     for (int i = 0; i < 120; i++) {
       appendNumbered("node:" + i, 1, 800);

@@ -20,9 +20,11 @@ import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.history.internal.samples.SampleWriter;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("storage")
 class SampleWriterIT {
   private static final Time TIME = new SystemTime();
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("storage")
 @Tag("fault")
 class FaultProxyIT {
   private static final int TIMEOUT_MS = 10_000;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-@Tag("slow")
+@Tag("storage")
 class LocalWritersIT {
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(10);
   private static final Duration TIMEOUT = Duration.ofMillis(300);

@@ -41,7 +41,7 @@ import org.tukaani.xz.XZInputStream;
     value = OS.LINUX,
     architectures = "amd64",
     disabledReason = "The build brings the earlier PostgreSQL for Linux on amd64 alone")
-@Tag("slow")
+@Tag("upgrade")
 final class ControlDatabaseUpgradeIT {
   private static final Time TIME = new SystemTime();
   private static final Path REPOSITORY =

@@ -10,9 +10,11 @@ import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.StartCommand;
 import org.failoverdashboard.launcher.TestEnvironment;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code ./failover restore} into the embedded PostgreSQL. */
+@Tag("storage")
 final class RestoreCommandIT {
   private static final Path BACKUP =
       Path.of(System.getProperty("failover.repository", "../.."))

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a real standby that was promoted, written to and then made a standby again. */
-@Tag("slow")
+@Tag("monitoring")
 class ForkedStandbyIT {
   @Test
   void showsWhereStandbyDivergedFromPrimary(@TempDir Path directory) throws IOException {

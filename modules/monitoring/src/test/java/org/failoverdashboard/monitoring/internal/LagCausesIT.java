@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Injects each cause of lag into real servers. */
-@Tag("slow")
+@Tag("monitoring")
 class LagCausesIT {
   private static final String SAMPLER_COUNT_SQL =
       "select count(*) from pg_stat_activity where usename = 'failover' and query like '%bool_or(backend_type%'";

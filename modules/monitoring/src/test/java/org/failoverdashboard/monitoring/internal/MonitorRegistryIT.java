@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the diagnosis of a real cluster, both healthy and failing. */
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("monitoring")
 @Tag("fault")
 class MonitorRegistryIT {
   private MonitoredLab monitored;

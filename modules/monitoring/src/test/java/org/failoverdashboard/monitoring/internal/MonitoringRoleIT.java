@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests monitoring of real servers with only the privileges from docs/roles.sql. */
 @Timeout(120)
-@Tag("slow")
+@Tag("monitoring")
 final class MonitoringRoleIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -25,6 +25,7 @@ import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the probe against real servers, including the shorter statements of repeated probes. */
 @Timeout(120)
+@Tag("core")
 final class NodeProbeIT {
   private static final Time TIME = new SystemTime();
   private static LabCluster lab;

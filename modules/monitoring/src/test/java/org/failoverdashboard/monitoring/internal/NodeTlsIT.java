@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests monitoring of real servers over TLS, including untrusted certificates. */
 @TestInstance(Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("monitoring")
 class NodeTlsIT {
   private static final String UNTRUSTED_MESSAGE = "has no trusted TLS certificate";
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the detection of stalled writes on a real primary that still responds. */
 @TestInstance(Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("monitoring")
 @Tag("fault")
 class StalledWritesIT {
   private static final Duration PROBE_INTERVAL = Duration.ofMillis(500);

@@ -11,11 +11,13 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** On a real server that was promoted. */
+@Tag("monitoring")
 class TimelineHistoryFilesIT {
   /** Read as "no ancestors" it would compete with every other history. */
   @ParameterizedTest

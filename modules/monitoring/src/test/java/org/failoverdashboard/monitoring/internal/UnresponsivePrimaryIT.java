@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the detection of an unresponsive primary on real servers. */
 @TestInstance(Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("monitoring")
 @Tag("fault")
 class UnresponsivePrimaryIT {
   private MonitoredLab monitored;

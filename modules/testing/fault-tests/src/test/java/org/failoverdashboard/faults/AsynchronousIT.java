@@ -16,10 +16,11 @@ import org.junit.jupiter.api.Test;
  * Scenarios 1, 2 and 5 where a commit waits for no standby: nothing is lost without being asked.
  */
 @InFaultLab(synchronous = false)
-@Tag("slow")
+@Tag("failover")
 @Tag("fault")
 class AsynchronousIT {
   @Test
+  @Tag("core")
   void scenario1_failsOverOnlyWhenPolicyAllowsDataLoss(FaultLab lab) {
     LabNode oldPrimary = lab.primary();
     lab.policy(Policies.withFields(Policies.withShortDelays(), "max_loss_bytes", 16_000_000));
@@ -36,7 +37,6 @@ class AsynchronousIT {
 
   /** Its archive died with the primary, and the command that asks it does not return. */
   @Test
-  @Tag("long")
   void scenario1_failoverSkipsStandbyWaitingForArchive(FaultLab lab) throws IOException {
     LabNode oldPrimary = lab.primary();
     LabNode preferred = lab.standbys().getFirst();
@@ -62,7 +62,6 @@ class AsynchronousIT {
   }
 
   @Test
-  @Tag("long")
   void scenario2_keepsFrozenPrimaryUnlessPolicyAllowsFailover(FaultLab lab) {
     LabNode primary = lab.primary();
 
@@ -101,7 +100,6 @@ class AsynchronousIT {
   }
 
   @Test
-  @Tag("long")
   void scenario5_isolatedPrimaryRequiresManualFailover(FaultLab lab) {
     LabNode primary = lab.primary();
 

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Switches a cluster behind two real PgBouncers and a real name server. */
 @Timeout(240)
-@Tag("slow")
+@Tag("routing")
 @Tag("fault")
 class ClientRoutingIT extends DedicatedLab {
   private static final String PRIMARY_HOSTNAME = "orders.db.test";
@@ -254,7 +254,6 @@ class ClientRoutingIT extends DedicatedLab {
 
   /** The lease expires by itself here, as it does in production. */
   @Test
-  @Tag("long")
   void nextLeaderResumesPoolersPausedByKilledLeader() throws Exception {
     LabNode oldPrimary = lab.primary();
     try (Connection firstClient = first.connect();

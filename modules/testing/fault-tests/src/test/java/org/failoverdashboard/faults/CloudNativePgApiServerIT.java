@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends the requests to a real Kubernetes API server, with the CRD and the chart's Role. */
-@Tag("long")
 @Timeout(600)
+@Tag("kubernetes")
 @Tag("fault")
 final class CloudNativePgApiServerIT {
   private static final Path DEPLOYMENT_DIRECTORY = Path.of("../../deployment").toAbsolutePath();

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Forwards each kind of switchover to a simulated operator that runs real PostgreSQL servers. */
-@Tag("slow")
 @Timeout(480)
+@Tag("managers")
 @Tag("fault")
 final class CloudNativePgIT {
   private static final Actor ANN = Actor.person("ann");

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scenarios 12, 13 and 19: failures of the control database, Redis and instance clocks. */
 @InFaultLab
-@Tag("slow")
+@Tag("control-plane")
 @Tag("fault")
 class DependencyFailureIT {
   /** What is wrong with the control database. */
@@ -57,6 +57,7 @@ class DependencyFailureIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("core")
   void scenario12_defersFailoverUntilControlDatabaseReturns(Trouble trouble, FaultLab lab) {
     LabNode oldPrimary = lab.primary();
     long term = lab.term();
@@ -88,7 +89,6 @@ class DependencyFailureIT {
   /** The leader was about to record that it promotes the target of a switchover. */
   @ParameterizedTest
   @EnumSource(names = {"DOWN", "SILENT"})
-  @Tag("long")
   void scenario12_primaryWithoutWritersDoesNotWaitForControlDatabase(
       Trouble trouble, FaultLab lab) {
     FailoverAssertions before = FailoverAssertions.from(lab);
@@ -163,6 +163,7 @@ class DependencyFailureIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("core")
   void scenario13_failsOverWithoutRedisAndReconnects(RedisTrouble trouble, FaultLab lab) {
     LabNode oldPrimary = lab.primary();
     long term = lab.term();
@@ -183,7 +184,6 @@ class DependencyFailureIT {
 
   @ParameterizedTest
   @ValueSource(longs = {1, -1})
-  @Tag("long")
   void scenario19_wallClockJumpTriggersNoFailover(long hours, FaultLab lab) {
     LabNode oldPrimary = lab.primary();
     long term = lab.term();
@@ -203,6 +203,7 @@ class DependencyFailureIT {
   }
 
   @Test
+  @Tag("core")
   void scenario19_leaderKeepsLeaseWhenOtherClocksJump(FaultLab lab) {
     InProcessInstance leader = lab.leader();
 

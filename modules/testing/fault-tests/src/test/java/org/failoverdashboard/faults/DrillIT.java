@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a drill switches over and back automatically. */
-@Tag("long")
 @Timeout(240)
+@Tag("switchover")
 @Tag("fault")
 class DrillIT {
   @TempDir Path directory;

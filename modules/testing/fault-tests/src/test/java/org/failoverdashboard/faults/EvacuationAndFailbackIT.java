@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests region evacuation and failback on real servers. */
 @Timeout(600)
-@Tag("slow")
+@Tag("regions")
 @Tag("fault")
 class EvacuationAndFailbackIT {
   private static final Actor ANN = Actor.person("ann");
@@ -64,7 +64,6 @@ class EvacuationAndFailbackIT {
   }
 
   @Test
-  @Tag("long")
   void drillEvacuatesAndFailsBackAutomatically() throws SQLException {
     Policy drillPolicy = Policies.withShortDelays().with(PolicyField.DRILLS_ALLOWED, true);
     try (FaultLab lab =
@@ -100,7 +99,6 @@ class EvacuationAndFailbackIT {
 
   /** Nobody else could take over: the cluster stays, says why, and moves when it is tried again. */
   @Test
-  @Tag("long")
   void evacuationSkipsClusterWithUnreachableTargetUntilRetry() throws SQLException {
     try (FaultLab lab =
         FaultLab.plan().instances("one").asynchronous().nodes("eu", "us").start(directory)) {
@@ -131,7 +129,6 @@ class EvacuationAndFailbackIT {
 
   /** The leader is killed where its next record waits, and another one goes on from there. */
   @Test
-  @Tag("long")
   void nextLeaderResumesMoveAfterAnyStep() throws SQLException {
     try (FaultLab lab = FaultLab.plan().instances("heir").start(directory)) {
       for (Moment moment : List.of(Moment.ORDER, Moment.QUIESCE, Moment.PROMOTE)) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the fence command and the hooks on an asynchronous cluster with two instances. */
 @Timeout(240)
-@Tag("slow")
+@Tag("failover")
 @Tag("fault")
 class FenceCommandIT extends DedicatedLab {
 
@@ -89,7 +89,6 @@ class FenceCommandIT extends DedicatedLab {
   }
 
   @Test
-  @Tag("long")
   void hangingFenceCommandBlocksFailoverUntilOperatorOverrides() {
     LabNode oldPrimary = lab.primary();
     writeScript("fence.sh", "sleep 100");
@@ -104,7 +103,6 @@ class FenceCommandIT extends DedicatedLab {
   }
 
   @Test
-  @Tag("long")
   void aNewLeaderRepeatsInterruptedCommands() {
     LabNode oldPrimary = lab.primary();
     writeScript("fence.sh", "echo fencing >> calls; sleep 100");

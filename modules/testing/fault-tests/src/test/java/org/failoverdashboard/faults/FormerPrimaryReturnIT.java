@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Scenario 21: an old primary returns as a primary. */
 @Timeout(240)
+@Tag("failover")
 @Tag("fault")
 class FormerPrimaryReturnIT {
   /** Whether the program has every place for receivers of WAL there. */
@@ -26,6 +27,7 @@ class FormerPrimaryReturnIT {
   @TempDir Path directory;
 
   @Test
+  @Tag("core")
   void scenario21_fencesReturningPrimaryBeforeRejoin() throws SQLException {
     try (FaultLab lab = FaultLab.plan().instances("one", "two").enableRejoin().start(directory)) {
       LabNode oldPrimary = lab.primary();
@@ -53,7 +55,6 @@ class FormerPrimaryReturnIT {
 
   /** A server writes WAL when it comes up, which the new primary never had. */
   @Test
-  @Tag("slow")
   void returningStandbyFollowsNewPrimaryNotFormerPrimary() throws SQLException {
     try (FaultLab lab = FaultLab.plan().asynchronous().instances("one").start(directory)) {
       LabNode oldPrimary = lab.primary();
@@ -73,7 +74,6 @@ class FormerPrimaryReturnIT {
 
   /** Until the old primary is back, nobody else may hold what that standby has. */
   @Test
-  @Tag("long")
   void rebuildsDivergedStandbyAfterFormerPrimaryReturns() throws SQLException {
     try (FaultLab lab =
         FaultLab.plan().asynchronous().instances("one").enableRejoin().start(directory)) {

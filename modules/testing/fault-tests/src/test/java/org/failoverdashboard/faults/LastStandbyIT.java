@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
  * Scenarios 8 and 9: the standbys that are left do not hold what was acknowledged, or not the same.
  */
 @InFaultLab
-@Tag("slow")
+@Tag("core")
 @Tag("fault")
 class LastStandbyIT {
   @Test

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Scenarios 1 to 3: a primary that is gone, one that only seems so, and one that comes back. */
 @InFaultLab
+@Tag("core")
 @Tag("fault")
 class LostPrimaryIT {
   @Test
@@ -85,7 +86,6 @@ class LostPrimaryIT {
   }
 
   @Test
-  @Tag("long")
   void scenario3_keepsPrimaryThatResetsOnlyInstanceConnections(FaultLab lab) {
     LabNode primary = lab.primary();
 

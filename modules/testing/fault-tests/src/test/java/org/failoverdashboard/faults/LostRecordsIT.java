@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * right after it: what was recorded of that is gone, all of it or its end.
  */
 @Timeout(240)
-@Tag("slow")
+@Tag("control-plane")
 @Tag("fault")
 class LostRecordsIT extends DedicatedLab {
   @Override
@@ -29,7 +29,6 @@ class LostRecordsIT extends DedicatedLab {
 
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PROMOTE", "PUBLISH", "COMPLETE"})
-  @Tag("long")
   void completesFailoverWhenRecordsAreLostMidway(Moment moment) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     try (FailoverBreakpoint failoverBreakpoint =
@@ -44,7 +43,6 @@ class LostRecordsIT extends DedicatedLab {
   /** One that stayed recorded as running would keep the next one from being claimed. */
   @ParameterizedTest
   @EnumSource(names = {"CUT", "COMPLETE"})
-  @Tag("long")
   void completesFailoverAgainWhenFinalRecordsAreLost(Moment firstLostStep) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     before.primary().server().killHost();
@@ -76,7 +74,6 @@ class LostRecordsIT extends DedicatedLab {
   /** Whoever leads then finds a primary that no record names. */
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PROMOTE"})
-  @Tag("long")
   void promotesNoOtherNodeWhenLeaderIsLostAfterPromotion(Moment firstLostStep) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     try (LeaderHandoverFixture handoverFixture =

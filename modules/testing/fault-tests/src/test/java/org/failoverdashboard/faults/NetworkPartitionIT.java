@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Scenarios 4 to 7: networks that are cut in one place and not in another, or one way only. */
 @InFaultLab
-@Tag("slow")
+@Tag("core")
 @Tag("fault")
 class NetworkPartitionIT {
   @Test
@@ -34,7 +34,6 @@ class NetworkPartitionIT {
   }
 
   @Test
-  @Tag("long")
   void scenario4_leaderIsolatedFromAllNodesTakesNoAction(FaultLab lab) {
     InProcessInstance isolatedLeader = lab.leader();
 

@@ -48,8 +48,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests monitoring and operations on a cluster managed by a real Patroni. */
-@Tag("long")
 @Timeout(480)
+@Tag("managers")
 @Tag("fault")
 class PatroniIT {
   private static final String CLUSTER = "lab";

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that running the SQL suggested by a readiness finding resolves it. */
-@Tag("slow")
+@Tag("failover")
 @Tag("fault")
 class RemediesIT {
   private static final String CLUSTER = "orders";

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * brain.
  */
 @Timeout(300)
-@Tag("slow")
+@Tag("switchover")
 @Tag("fault")
 class RollingRestartIT extends DedicatedLab {
   private static final String CLUSTER = FaultLab.CLUSTER;
@@ -145,7 +145,6 @@ class RollingRestartIT extends DedicatedLab {
   }
 
   @Test
-  @Tag("long")
   void rejectsBrokenConfigurationAndCommandThatDoesNotRestartServer() throws Exception {
     Path file = lab.standbys().getLast().server().dataDirectory().resolve("postgresql.auto.conf");
     String validConfig = Files.readString(file);
@@ -159,7 +158,6 @@ class RollingRestartIT extends DedicatedLab {
   }
 
   @Test
-  @Tag("long")
   void nextLeaderContinuesWithoutRepeatingTheRestartCommand() throws Exception {
     lab.standbys()
         .forEach(node -> lab.execute(node, "alter system set max_files_per_process = 900"));
@@ -179,7 +177,6 @@ class RollingRestartIT extends DedicatedLab {
   }
 
   @Test
-  @Tag("long")
   void primaryFailureIsHandledWhileRestartCommandHangs() throws Exception {
     LabNode oldPrimary = lab.primary();
     writeRestartScript(WAIT_COMMAND + "exit 1");
@@ -202,7 +199,6 @@ class RollingRestartIT extends DedicatedLab {
   }
 
   @Test
-  @Tag("long")
   void restartsPrimaryFirstWhenLoweringMaxLocksSetting() throws Exception {
     long term = lab.term();
     setEverywhere("max_locks_per_transaction = 32");
@@ -217,7 +213,6 @@ class RollingRestartIT extends DedicatedLab {
   }
 
   @Test
-  @Tag("long")
   void failedRestartInPlaceEndsInAFailover() throws Exception {
     LabNode oldPrimary = lab.primary();
     lab.execute(oldPrimary, "alter system set max_files_per_process = 800");

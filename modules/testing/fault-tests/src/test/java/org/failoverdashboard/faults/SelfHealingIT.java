@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
  * wal_keep_size}.
  */
 @Timeout(180)
-@Tag("slow")
+@Tag("rejoin")
 @Tag("fault")
 class SelfHealingIT extends DedicatedLab {
   private static final Actor USER = Actor.person("admin");

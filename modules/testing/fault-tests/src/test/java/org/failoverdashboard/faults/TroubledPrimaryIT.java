@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Scenarios 14 and 15: a primary that lives and cannot be used, or cannot write. */
 @InFaultLab
-@Tag("slow")
+@Tag("failover")
 @Tag("fault")
 class TroubledPrimaryIT {
   private static final String TERMINATE_INSTANCE_SESSIONS_SQL =
@@ -28,6 +28,7 @@ class TroubledPrimaryIT {
           + " where application_name = 'failover-dashboard'";
 
   @Test
+  @Tag("core")
   void scenario14_noFailoverWhenConnectionsAreExhausted(FaultLab lab) throws SQLException {
     LabNode primary = lab.primary();
     List<Connection> connections = new ArrayList<>();
@@ -147,7 +148,6 @@ class TroubledPrimaryIT {
   }
 
   @Test
-  @Tag("long")
   void scenario15_onlyReportsStalledDiskUnderAlertPolicy(FaultLab lab) {
     LabNode primary = lab.primary();
     lab.policy(Policies.withFields(Policies.withShortDelays(), "on_writes_stalled", "alert"));
@@ -179,6 +179,7 @@ class TroubledPrimaryIT {
 
   /** PostgreSQL ends when it cannot write WAL; every write fails as on a full disk. */
   @Test
+  @Tag("core")
   void scenario15_failsOverWithoutLossWhenWalWritesFail(FaultLab lab)
       throws IOException, InterruptedException {
     LabNode oldPrimary = lab.primary();

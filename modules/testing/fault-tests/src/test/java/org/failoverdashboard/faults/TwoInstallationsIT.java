@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the ownership and term markers that installations store on the servers. */
 @Timeout(360)
-@Tag("slow")
+@Tag("leader")
 @Tag("fault")
 class TwoInstallationsIT {
   private static final ClusterId CLUSTER_ID = new ClusterId(NodeFixtures.id(CLUSTER));
@@ -100,7 +100,6 @@ class TwoInstallationsIT {
 
   /** Neither acts by itself, as every cluster begins that is added. */
   @Test
-  @Tag("long")
   void onlyInstallationThatReceivedSwitchoverExecutesIt() throws SQLException {
     Policy manualPolicy =
         Policies.withFields(Policies.withShortDelays(), "automatic_failover", false);
@@ -146,7 +145,6 @@ class TwoInstallationsIT {
    * led there while everything is paused, as after a restore.
    */
   @Test
-  @Tag("long")
   void identifiesPrimaryFromNodesAfterTermRecordIsLost() throws SQLException {
     try (FaultLab lab =
         FaultLab.plan()

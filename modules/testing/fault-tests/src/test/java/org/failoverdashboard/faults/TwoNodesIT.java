@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of two whose commits wait for each other. */
 @Timeout(240)
-@Tag("slow")
+@Tag("core")
 @Tag("fault")
 class TwoNodesIT {
   @TempDir Path directory;

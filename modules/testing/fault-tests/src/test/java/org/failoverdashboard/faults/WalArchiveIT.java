@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Promotions while WAL waits for the archiver, with the privileges of roles.sql. */
 @Timeout(240)
-@Tag("slow")
+@Tag("rejoin")
 @Tag("fault")
 class WalArchiveIT {
   private static final String ARCHIVER_IDLE_SQL =
@@ -88,7 +88,6 @@ class WalArchiveIT {
   }
 
   @Test
-  @Tag("long")
   void refusedDuplicateWalSegmentBlocksNothingAndNewLeaderCanDismissIt() throws Exception {
     try (FaultLab lab = start(FaultLab.plan())) {
       LabNode formerPrimary = lab.primary();
@@ -143,7 +142,6 @@ class WalArchiveIT {
   }
 
   @Test
-  @Tag("long")
   void returningPrimaryFillsArchiveGapLeftByExternalPromotion() throws Exception {
     try (FaultLab lab =
         start(
@@ -170,7 +168,6 @@ class WalArchiveIT {
   }
 
   @Test
-  @Tag("long")
   void switchoverWithAWorkingArchiverReportsNoGap() throws Exception {
     try (FaultLab lab = start(FaultLab.plan().enableRejoin())) {
       lab.rejoinTarget().open();

@@ -24,6 +24,7 @@ import org.failoverdashboard.fixtures.Eventually;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Connects to a host list whose first host does not respond and whose second is distant. */
+@Tag("routing")
 final class UnresponsiveFirstHostIT {
   enum Fault {
     DROPS_PACKETS,

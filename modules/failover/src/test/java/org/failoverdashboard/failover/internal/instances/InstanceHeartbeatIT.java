@@ -10,9 +10,11 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.failover.internal.OneCluster;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests instance discovery on a real control database. */
+@Tag("operations")
 class InstanceHeartbeatIT extends OneCluster {
   private static final UUID FIRST_RUN = new UUID(0, 1);
   private static final UUID SECOND_RUN = new UUID(0, 2);

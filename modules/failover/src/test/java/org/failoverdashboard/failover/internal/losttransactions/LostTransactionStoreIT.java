@@ -27,9 +27,11 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("operations")
 class LostTransactionStoreIT {
   private static final UUID ID = new UUID(0, 1);
   private static final String TABLE_ID = "old-1663-5-9";

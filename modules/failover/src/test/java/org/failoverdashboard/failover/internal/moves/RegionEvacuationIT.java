@@ -15,9 +15,11 @@ import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.api.RegionMoveService.ClusterMovePreview;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests region evacuation. */
+@Tag("regions")
 final class RegionEvacuationIT extends MovedClusters {
   /** A copy of the last one's old primary would hold up its writers. */
   @Test

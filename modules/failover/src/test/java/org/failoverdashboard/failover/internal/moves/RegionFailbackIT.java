@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests failback to an evacuated region. */
-@Tag("slow")
+@Tag("regions")
 final class RegionFailbackIT extends MovedClusters {
   @Test
   void failsBackOnceTheFormerPrimaryHasCaughtUp() throws SQLException {

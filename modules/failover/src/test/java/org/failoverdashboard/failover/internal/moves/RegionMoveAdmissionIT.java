@@ -13,9 +13,11 @@ import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.internal.operations.OperationParent;
 import org.failoverdashboard.failover.internal.operations.Submission;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Only a running move submits its operations. A client's idempotency key has no effect on it. */
+@Tag("regions")
 class RegionMoveAdmissionIT extends MovedClusters {
   @Test
   void clientIdempotencyKeyCannotReplaceASwitchoverOfTheMove() throws SQLException {

@@ -22,9 +22,11 @@ import org.failoverdashboard.failover.internal.repository.IdempotentRequest;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** On a real control database: what becomes of a move is known from its rows alone. */
+@Tag("regions")
 class RegionMoveStoreIT extends ThreeClusters {
   @Test
   void derivesEachClustersStateFromItsOperation() throws SQLException {

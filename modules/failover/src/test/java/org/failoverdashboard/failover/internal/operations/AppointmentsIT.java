@@ -55,9 +55,11 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests scheduled switchovers. */
+@Tag("operations")
 class AppointmentsIT extends LeaderClusterFixture {
   private final PassingTime time = new PassingTime();
   private List<ClusterObserved> observedClusters = List.of();

@@ -41,9 +41,11 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests approvals on a real control database. */
+@Tag("operations")
 class ApprovalServiceIT extends OneCluster {
   private static final Actor ANN = Actor.person("ann");
   private static final Actor BOB = Actor.person("bob");

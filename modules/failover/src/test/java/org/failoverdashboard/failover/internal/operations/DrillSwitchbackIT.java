@@ -18,9 +18,11 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A drill goes there and back again. */
+@Tag("operations")
 class DrillSwitchbackIT extends LeaderClusterFixture {
   @Test
   void switchesBackOnceWhenTheFormerPrimaryStreams() throws SQLException, FailoverLogException {

@@ -23,12 +23,14 @@ import org.failoverdashboard.failover.internal.maintenance.JobProgress;
 import org.failoverdashboard.fixtures.ControlPostgres;
 import org.flywaydb.core.Flyway;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Operations of an earlier release get their parent from their key, unless a client forged it. */
+@Tag("operations")
 class OperationParentMigrationIT {
   private static final UUID CLUSTER = new UUID(0, 1);
   private static final UUID NODE = new UUID(0, 2);

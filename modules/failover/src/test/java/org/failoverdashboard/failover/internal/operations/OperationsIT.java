@@ -30,9 +30,11 @@ import org.failoverdashboard.failover.internal.LeaderClusterFixture;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that an operation is stored once and executed at most once. */
+@Tag("core")
 class OperationsIT extends LeaderClusterFixture {
   @Test
   void operationIsPendingUntilTheLeaderClaimsIt() throws FailoverLogException {

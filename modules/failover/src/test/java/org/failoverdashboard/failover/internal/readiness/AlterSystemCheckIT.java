@@ -41,12 +41,14 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What readiness says of real servers on which ALTER SYSTEM works, or not. */
 @Timeout(120)
+@Tag("monitoring")
 final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
   private static final UUID INSTALLATION_ID = new UUID(0, 9);
   private static final ClusterId CLUSTER_ID = new ClusterId(new UUID(1, 1));

@@ -25,12 +25,14 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Holds on real servers, by a user who has nothing but the roles of docs/roles.sql. */
 @Timeout(120)
+@Tag("monitoring")
 final class OwnershipMarkerWriterIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final OwnershipMarker OWN_MARKER =

@@ -36,6 +36,7 @@ import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.regions.api.postgres.NodePrivilege;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What real servers answer to a fresh sign-in, to a superuser and to the roles of roles.sql. */
 @Timeout(120)
+@Tag("monitoring")
 final class ReadinessQueriesIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Map<String, String> SETTINGS =

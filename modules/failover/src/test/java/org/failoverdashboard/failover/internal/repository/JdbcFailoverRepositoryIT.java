@@ -44,9 +44,11 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** On a real control database: what makes a failover happen once. */
+@Tag("core")
 final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   private static final String DISK_USAGE_SQL =
       """

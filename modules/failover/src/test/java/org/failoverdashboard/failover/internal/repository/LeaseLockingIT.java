@@ -12,9 +12,11 @@ import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.internal.instances.LeaderLease;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.SqlClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Holds commits back, as a distant synchronous standby does, and checks which statements wait. */
+@Tag("operations")
 final class LeaseLockingIT extends TwoInstancesFixture {
   @Test
   void leaseClaimDoesNotWaitForStandbyOrOtherRenewals() throws Exception {

@@ -17,9 +17,11 @@ import org.failoverdashboard.fixtures.PlaintextCipher;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The control database has lost a term or a failover, which is recorded again. */
+@Tag("operations")
 final class LostFailoverRecordsIT extends TwoInstancesFixture {
   /** It failed over without its last second, or was restored. */
   @Test

@@ -22,9 +22,11 @@ import org.failoverdashboard.core.plan.NodeOperations.PermanentFenceResult;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.failover.internal.servers.FencedWriteDetector.WriteActivity;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nobody is acknowledged a write on a fenced server, and who was is found out. */
+@Tag("operations")
 final class ConfigurationFenceIT extends OldPrimary {
   @Test
   void replacedPrimaryAcknowledgesNoCommits() throws Exception {

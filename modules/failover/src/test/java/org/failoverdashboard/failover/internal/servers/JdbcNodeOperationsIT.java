@@ -60,7 +60,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The steps of a failover on real servers. */
 @Timeout(120)
-@Tag("slow")
+@Tag("core")
 final class JdbcNodeOperationsIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final ClusterId CLUSTER_ID = new ClusterId(new UUID(0, 1));

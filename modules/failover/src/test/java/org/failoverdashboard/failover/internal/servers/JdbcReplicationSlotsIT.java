@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dpostgres.home=/usr/lib/postgresql/17} has those of another version run.
  */
 @Timeout(120)
-@Tag("slow")
+@Tag("operations")
 final class JdbcReplicationSlotsIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final String SLOT_COLUMN_SQL =

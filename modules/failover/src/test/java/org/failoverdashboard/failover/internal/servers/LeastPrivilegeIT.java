@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every step on real servers by a user who has nothing but the roles of docs/roles.sql. */
 @Timeout(120)
-@Tag("slow")
+@Tag("operations")
 final class LeastPrivilegeIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

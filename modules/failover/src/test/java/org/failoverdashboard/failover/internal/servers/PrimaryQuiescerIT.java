@@ -16,9 +16,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.failoverdashboard.core.plan.NodeOperationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A switchover takes the writers from a primary, or touches none. */
+@Tag("operations")
 final class PrimaryQuiescerIT extends OldPrimary {
   @Test
   void refusesToQuiesceWhenSettingsWouldBypassFence() throws Exception {

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * them.
  */
 @Timeout(180)
-@Tag("slow")
+@Tag("rejoin")
 class RejoinScriptIT {
   @TempDir private Path directory;
 
@@ -41,7 +41,6 @@ class RejoinScriptIT {
     "plain, namesake",
     "plain, removed"
   })
-  @Tag("long")
   void formerPrimaryRejoinsWithAlternativeDirectoryLayouts(String layout, String method)
       throws Exception {
     formerPrimaryRejoinsWithItsOwnSettings(layout, method);
@@ -54,7 +53,6 @@ class RejoinScriptIT {
   }
 
   @Test
-  @Tag("long")
   void baseBackupReusesOriginalVolumes() throws Exception {
     assertTrue(
         start(asPostgres("unshare", "--map-current-user", "--mount", "true")).waitFor() == 0,
@@ -137,7 +135,6 @@ class RejoinScriptIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"bad_commands", "interrupted", "new_host", "tablespace"})
-  @Tag("long")
   void restoresFromBackupOrFallsBackToBaseBackup(String scenario) throws Exception {
     run(asPostgres("bash", directory + "/backup.sh", scenario, freePort(), freePort()));
   }

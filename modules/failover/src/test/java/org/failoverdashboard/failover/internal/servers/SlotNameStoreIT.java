@@ -9,9 +9,11 @@ import org.failoverdashboard.failover.internal.OneCluster;
 import org.failoverdashboard.failover.internal.repository.StandbyUpstreamStore;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** By which slot a node streams, and from whom, is known from the control database. */
+@Tag("operations")
 class SlotNameStoreIT extends OneCluster {
   private static final String SECRET_KEY = "MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=";
 

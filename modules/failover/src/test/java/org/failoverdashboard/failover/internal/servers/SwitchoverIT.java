@@ -70,6 +70,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Switchovers of real servers, with a writer that is promised its rows, and one that insists. */
 @Timeout(180)
+@Tag("core")
 class SwitchoverIT {
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(5);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -122,7 +123,6 @@ class SwitchoverIT {
   }
 
   @Test
-  @Tag("slow")
   void unfencesPrimaryWhenTargetCannotCatchUp() throws Exception {
     try (LabCluster lab = startLab(false);
         LabWriter writer = LabWriter.start(lab, WRITE_INTERVAL, TIMEOUT, time)) {
@@ -153,7 +153,6 @@ class SwitchoverIT {
 
   /** Its receiver outlives the cut, and it turns towards the new primary once the report ended. */
   @Test
-  @Tag("slow")
   void longQueryOnOtherStandbyDoesNotBlockWrites() throws Exception {
     try (LabCluster lab = startLab(true);
         LabWriter writer = LabWriter.start(lab, WRITE_INTERVAL, TIMEOUT, time)) {

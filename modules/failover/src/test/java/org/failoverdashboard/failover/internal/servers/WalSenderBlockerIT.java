@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server whose places for receivers of WAL are taken feeds no standby. */
-@Tag("slow")
+@Tag("operations")
 final class WalSenderBlockerIT extends OldPrimary {
   /** Whether the program has every place for receivers of WAL there. */
   private static final String ALL_SENDERS_USED_SQL =

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Discovers a real Pgpool-II, and a PostgreSQL server that imitates managed services. */
-@Tag("slow")
 @Timeout(120)
+@Tag("routing")
 class ServerSupportIT {
   private static final String PASSWORD = "secret";
   @TempDir private static Path directory;
@@ -91,7 +91,6 @@ class ServerSupportIT {
   }
 
   @Test
-  @Tag("long")
   void discoveryRejectsPgpoolEndpoint() throws IOException {
     int port = PortAllocator.shared().next();
     Path pgpoolDirectory = Files.createDirectory(directory.resolve("pgpool"));

@@ -67,7 +67,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("managers")
 class ServersOfOthersIT {
   private static final String STANDBY_NAMES_SETTING = "synchronous_standby_names";
   private static final Actor ANN = Actor.person("ann");

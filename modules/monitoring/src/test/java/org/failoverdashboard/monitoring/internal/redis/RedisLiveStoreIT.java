@@ -28,6 +28,7 @@ import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import org.redisson.client.codec.StringCodec;
 
 /** Tests state sharing against a real Redis server, including outages. */
 @Timeout(60)
+@Tag("monitoring")
 class RedisLiveStoreIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

@@ -14,6 +14,7 @@ import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.embedded.RedisSettings.Role;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -23,6 +24,7 @@ import org.redisson.client.RedisException;
 
 /** Tests connections to a real Redis server that requires TLS and a password. */
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("monitoring")
 class RedisTlsIT {
   private static final String PASSWORD = "s3cret";
 

@@ -23,7 +23,7 @@ import org.redisson.client.codec.StringCodec;
 
 /** Tests state sharing with real Redis Sentinel and Redis Cluster deployments. */
 @Timeout(120)
-@Tag("slow")
+@Tag("monitoring")
 class RedisTopologiesIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
@@ -66,7 +66,6 @@ class RedisTopologiesIT {
 
   @ParameterizedTest
   @CsvSource({"ADDRESSES, ip:127.0.0.1", "HOSTS, dns:localhost"})
-  @Tag("long")
   void viewSharingWorksOverTlsWithRedisCluster(Names names, String subjectAltName) {
     CertificateAuthority authority = CertificateAuthority.in(directory.resolve("authority"));
     Optional<ServerCertificate> certificate = Optional.of(authority.sign("redis", subjectAltName));

@@ -24,12 +24,14 @@ import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests fault simulations on a real control database, with two instances and no lab. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("monitoring")
 class RunningSimulationsIT {
   private static final Actor ADMIN = Actor.person("admin");
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Two real servers behind the addresses of three nodes. */
 @Timeout(120)
-@Tag("slow")
+@Tag("storage")
 class RealServersIT {
   private final Time time = new SystemTime();
   private Path directory;

@@ -1,0 +1,146 @@
+# shellcheck shell=bash
+# Defines the test suites and installs their prerequisites. A test joins a suite through a JUnit tag of the same name.
+# Sourced; needs say.sh, packages.sh, maven.sh, package.sh and REPO.
+
+# In the order of the CI rotation.
+SUITES="storage monitoring operations access identity pages forms alerts failover leader switchover routing rejoin setup
+  regions instances control-plane managers large-fleets"
+# These build releases or need programs that the distributions lack, so --all leaves them out.
+RELEASE_SUITES="upgrade packages kubernetes"
+
+# Prints the core and all suites, one per line.
+suite_names() {
+  xargs -n 1 <<<"core $SUITES $RELEASE_SUITES"
+}
+
+# suite_sources SUITE SUFFIX: prints the source files with tests of the suite. The suffix is Test or IT.
+suite_sources() {
+  (cd "$REPO" && grep -rlE "^ *@Tag\(\"$1\"\)" --include="*$2.java" --exclude-dir=target modules webapp db-migrations | sort)
+}
+
+need_browser() {
+  # The headless shell is faster, but Ubuntu does not have it.
+  need "The browser test" 'chromium-headless-shell|chromium|chromium-browser' google-chrome
+}
+
+need_postgres() {
+  need "$1" postgresql /usr/lib/postgresql/*/bin/pg_rewind
+}
+
+# need_hosts PURPOSE: installs what creates hosts in network namespaces.
+need_hosts() {
+  [ "$(id -u)" = 0 ] || die "$1 creates network namespaces, which requires root. Run it as root on a test machine."
+  need_postgres "$1"
+  need "$1" iproute2 ip
+  need "$1" procps pgrep
+}
+
+need_kubernetes() {
+  local prefix=$REPO/target/kubernetes log=$REPO/.failover/logs/kubernetes.log
+  PATH=$PATH:$prefix/bin
+  type etcd kube-apiserver kube-controller-manager kubectl helm &>/dev/null && return
+  command -v micromamba >/dev/null ||
+    die "The kubernetes suite needs etcd, kube-apiserver, kube-controller-manager, kubectl and helm." \
+      "Put them on PATH, or install micromamba, which fetches them from conda-forge."
+  progress "Installing Kubernetes" "$log" micromamba create -y -p "$prefix" --override-channels -c conda-forge \
+    etcd kubernetes-{server,client,helm} || die "Cannot install Kubernetes. See $log"
+}
+
+# Builds the commit of the newest compatibility fixture in target/earlier. A release that was unpacked there is kept.
+need_previous_release() {
+  local directory=$REPO/target/earlier commit
+  [ ! -e "$directory/bin/failover" ] || return 0
+  commit=$(grep -oE '"[0-9a-f]{7,}"' "$REPO/webapp/src/test/java/org/failoverdashboard/web/releases/ReleaseFixture.java" |
+    tail -n 1 | tr -d '"')
+  if [ ! -d "$directory-$commit" ]; then
+    git -C "$REPO" cat-file -e "$commit" ||
+      die "The upgrade suite builds commit $commit, which this checkout lacks. Run git fetch --unshallow."
+    git -C "$REPO" archive "--prefix=target/earlier-$commit/" "$commit" | tar -x -C "$REPO"
+  fi
+  ln -sfn "earlier-$commit" "$directory"
+  "$directory/failover" --version
+}
+
+# install_prerequisites SUITE: exits with advice if one cannot be installed.
+install_prerequisites() {
+  local purpose="The $1 suite" log=$REPO/.failover/logs/prerequisites.log version
+  case $1 in
+    core)
+      need_browser
+      need "The documentation test" curl
+      need "The test of host access" openssh-client ssh-keygen
+      ;;
+    access | pages | forms | operations)
+      need_browser
+      need "$purpose" openssh-client ssh-keygen
+      ;;
+    instances) need_browser ;;
+    monitoring) need_postgres "$purpose" ;;
+    identity)
+      need_browser
+      need "$purpose" openssl
+      need "$purpose" slapd /usr/sbin/slapd
+      progress "Unpacking Keycloak" "$log" maven -pl webapp dependency:unpack@keycloak || explain_failure "$log"
+      ;;
+    alerts)
+      need_browser
+      need "$purpose" 'promtool|prometheus'
+      need "$purpose" prometheus-alertmanager
+      need "$purpose" openssl
+      need "$purpose" exim4-daemon-light /usr/sbin/exim4
+      need "$purpose" tinyproxy-bin tinyproxy
+      need "$purpose" uvicorn
+      /usr/bin/python3 -c 'import httptools' 2>/dev/null || need "$purpose" python3-httptools
+      ;;
+    switchover)
+      need_postgres "$purpose"
+      need "$purpose" pgbouncer /usr/sbin/pgbouncer
+      ;;
+    routing)
+      need_postgres "$purpose"
+      need "$purpose" pgbouncer /usr/sbin/pgbouncer
+      need "$purpose" haproxy /usr/sbin/haproxy
+      need "$purpose" knot /usr/sbin/knotd
+      need "$purpose" pgpool2 /usr/sbin/pgpool
+      ;;
+    rejoin)
+      need_postgres "$purpose"
+      need "$purpose" pgbackrest
+      ;;
+    setup)
+      need_hosts "$purpose"
+      need "$purpose" openssh-server /usr/sbin/sshd
+      need "$purpose" sudo
+      need "$purpose" curl
+      need "$purpose" haproxy /usr/sbin/haproxy
+      ;;
+    regions)
+      need_browser
+      need "$purpose" prometheus-alertmanager
+      ;;
+    managers)
+      need_postgres "$purpose"
+      version=$(printf '%s\n' /usr/lib/postgresql/*/bin/postgres | cut -d / -f 5 | sort -n | tail -n 1)
+      need "$purpose" "postgresql-$version-repmgr" "/usr/lib/postgresql/$version/bin/repmgr"
+      need "$purpose" etcd-server etcd
+      /usr/bin/python3 -c 'import etcd' 2>/dev/null || need "$purpose" python3-etcd
+      need "$purpose" patroni
+      ;;
+    upgrade) need_previous_release ;;
+    packages)
+      need_hosts "$purpose"
+      need "$purpose" curl
+      need "$purpose" redis-server
+      need "$purpose" debootstrap /usr/sbin/debootstrap
+      need "$purpose" systemd systemd-analyze
+      need "$purpose" buildah
+      need "$purpose" podman
+      need "$purpose" runc
+      package
+      ;;
+    kubernetes)
+      need "$purpose" openssl
+      need_kubernetes
+      ;;
+  esac
+}
