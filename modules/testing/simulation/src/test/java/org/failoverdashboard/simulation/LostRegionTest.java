@@ -112,7 +112,7 @@ final class LostRegionTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("long")
+  @Tag("large-fleets")
   void regionFaultFailsOverOnlyAffectedClustersInLargeFleet(Trouble trouble) {
     run(LARGE_FLEET_SIZE, "eu", trouble);
   }
@@ -120,7 +120,7 @@ final class LostRegionTest {
   /** An observer stands in some. */
   @ParameterizedTest
   @ValueSource(strings = {"us", "ap", "sa", "af", "oc"})
-  @Tag("long")
+  @Tag("large-fleets")
   void fleetSurvivesLossOfAnyRegion(String region) {
     run(LARGE_FLEET_SIZE, region, Trouble.LOST);
   }
@@ -128,7 +128,7 @@ final class LostRegionTest {
   /** The other two observers stand there. Who is alone with the records is tried in eu. */
   @ParameterizedTest
   @MethodSource("regionalFaults")
-  @Tag("long")
+  @Tag("large-fleets")
   void fleetSurvivesFaultsInRegionsOfOtherInstances(String region, Trouble trouble) {
     run(SMALL_FLEET_SIZE, region, trouble);
   }

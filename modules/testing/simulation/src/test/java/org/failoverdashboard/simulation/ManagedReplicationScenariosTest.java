@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.regions.api.policy.NoStandbyAction.BLOCK;
 import static org.failoverdashboard.regions.api.policy.NoStandbyAction.CONTINUE;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.failoverdashboard.simulation.random.RandomSimulationRun;
+import org.failoverdashboard.simulation.random.SimulationBatch;
 import org.failoverdashboard.simulation.world.ClusterSpec;
 import org.failoverdashboard.simulation.world.InstanceHost;
 import org.junit.jupiter.api.Tag;
@@ -141,30 +141,13 @@ final class ManagedReplicationScenariosTest {
 
   @Test
   @Tag("slow")
-  void membershipChangesDuringFaultsLoseNoCommit() {
-    runSeeds(Integer.getInteger("simulation.managed", 60));
-  }
-
-  @Test
-  @Tag("long")
-  void membershipChangesLoseNoCommitInManyRuns() {
-    runSeeds(1_000);
-  }
-
-  private static void runSeeds(int count) {
-    long from = Long.getLong("simulation.from", 1);
-    long failoverCount = 0;
-    List<String> failures = new ArrayList<>();
-    for (long seed = from; seed < from + count && failures.size() < 5; seed++) {
-      try {
-        failoverCount += RandomSimulationRun.runManaged(seed).failovers();
-      } catch (RandomSimulationRun.FailedWorld failed) {
-        failures.add(
-            String.valueOf(failed.getMessage())
-                .replace("-Dsimulation.seed", "-Dsimulation.managed=1 -Dsimulation.from"));
-      }
-    }
-    assertThat(failures).isEmpty();
-    assertThat(failoverCount).isGreaterThanOrEqualTo(count / 10);
+  void membershipChangesDuringFaultsLoseNoCommit() throws InterruptedException {
+    int seedCount = 60;
+    int maxFailures = 5;
+    SimulationBatch batch =
+        SimulationBatch.run(1, seedCount, RandomSimulationRun::runManaged, maxFailures);
+    assertThat(batch.failed().stream().map(Throwable::getMessage).toList()).isEmpty();
+    assertThat(batch.tally().worlds()).isEqualTo(seedCount);
+    assertThat(batch.tally().failovers()).isGreaterThanOrEqualTo(seedCount / 10);
   }
 }

@@ -3,6 +3,7 @@ package org.failoverdashboard.simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -26,6 +27,8 @@ final class Stage implements AutoCloseable {
   static final SynchronousNames ASYNCHRONOUS = SynchronousNames.NONE;
 
   private static final Duration WARM_UP_DURATION = Duration.ofSeconds(8);
+  private static final Duration NETWORK_DELAY = Duration.ofMillis(1);
+  private static final Duration CONDITION_TIMEOUT = Duration.ofSeconds(15);
 
   final SimulationRun simulationRun;
   final ClusterSpec spec;
@@ -62,8 +65,8 @@ final class Stage implements AutoCloseable {
 
   static Stage create(
       List<ClusterSpec> specs, int instanceCount, DisabledSafeguard disabledSafeguard) {
-    Duration delay = Duration.ofMillis(1);
-    SimulationRunSpec spec = new SimulationRunSpec(1, specs, instanceCount, delay, Duration.ZERO);
+    SimulationRunSpec spec =
+        new SimulationRunSpec(1, specs, instanceCount, NETWORK_DELAY, Duration.ZERO);
     return new Stage(new SimulationRun(spec, disabledSafeguard), specs.getFirst());
   }
 
@@ -118,6 +121,26 @@ final class Stage implements AutoCloseable {
 
   void runMillis(int millis) {
     simulationRun.run(Duration.ofMillis(millis));
+  }
+
+  /**
+   * Runs until the condition holds. The steps are shorter than the network delay, so the response
+   * to the request that made it true has not arrived yet.
+   */
+  void runUntil(String description, BooleanSupplier condition) {
+    long deadline = simulationRun.scheduler().now() + CONDITION_TIMEOUT.toNanos();
+    while (!condition.getAsBoolean()) {
+      if (simulationRun.scheduler().now() >= deadline) {
+        throw new AssertionError(
+            "Timed out waiting until " + description + "\n" + simulationRun.trace());
+      }
+      simulationRun.run(NETWORK_DELAY.dividedBy(2));
+    }
+  }
+
+  /** Whether the control database records a failover or switchover as running. */
+  boolean isFailingOver() {
+    return simulationRun.isFailingOver(primary());
   }
 
   /** The name of the node that is published. */

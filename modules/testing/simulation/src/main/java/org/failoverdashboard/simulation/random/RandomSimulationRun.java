@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import org.failoverdashboard.simulation.instance.DisabledSafeguard;
 import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.random.Fault.About;
@@ -26,12 +27,14 @@ public final class RandomSimulationRun {
   private static final int MAX_SETTLE_STEPS = 75;
 
   private final long seed;
+  private final boolean managed;
   private final DisabledSafeguard disabledSafeguard;
   private final SplittableRandom random;
   private final List<Runnable> recoveryActions = new ArrayList<>();
 
-  private RandomSimulationRun(long seed, DisabledSafeguard disabledSafeguard) {
+  private RandomSimulationRun(long seed, boolean managed, DisabledSafeguard disabledSafeguard) {
     this.seed = seed;
+    this.managed = managed;
     this.disabledSafeguard = disabledSafeguard;
     this.random = new SplittableRandom(seed ^ 0x5eed);
   }
@@ -45,28 +48,23 @@ public final class RandomSimulationRun {
 
   /** Runs the world of that seed with a guard of Failover Dashboard missing. */
   public static SimulationStats run(long seed, DisabledSafeguard disabledSafeguard) {
-    return new RandomSimulationRun(seed, disabledSafeguard).run();
+    return new RandomSimulationRun(seed, false, disabledSafeguard).run(SimulationRun::tally);
   }
 
-  /** The trace of the same world, whether or not it failed. */
-  public static String trace(long seed) {
-    try {
-      return new RandomSimulationRun(seed, DisabledSafeguard.NONE).runWithTrace();
-    } catch (FailedWorld failed) {
-      return String.valueOf(failed.getMessage());
-    }
+  /**
+   * Runs one seed and returns its trace.
+   *
+   * @param managed whether to run the variant of {@link #runManaged}
+   * @throws FailedWorld if an invariant is violated; its message contains the trace
+   */
+  public static String trace(long seed, boolean managed) {
+    return new RandomSimulationRun(seed, managed, DisabledSafeguard.NONE)
+        .run(simulationRun -> simulationRun.trace().toString());
   }
 
   /** Runs a cluster with managed synchronous replication whose members change during the faults. */
   public static SimulationStats runManaged(long seed) {
-    RandomSimulationRun run = new RandomSimulationRun(seed, DisabledSafeguard.NONE);
-    SimulationRunSpec spec = RandomSpec.drawManaged(seed, run.random);
-    try (SimulationRun simulation = new SimulationRun(spec, DisabledSafeguard.NONE)) {
-      run.planMembershipChanges(simulation, spec);
-      run.simulate(simulation, spec);
-      simulation.tally().world(simulation.scheduler().done(), simulation);
-      return simulation.tally();
-    }
+    return new RandomSimulationRun(seed, true, DisabledSafeguard.NONE).run(SimulationRun::tally);
   }
 
   private void planMembershipChanges(SimulationRun simulation, SimulationRunSpec spec) {
@@ -98,20 +96,16 @@ public final class RandomSimulationRun {
     }
   }
 
-  private SimulationStats run() {
-    SimulationRunSpec spec = RandomSpec.draw(seed, random);
+  private <T> T run(Function<SimulationRun, T> result) {
+    SimulationRunSpec spec =
+        managed ? RandomSpec.drawManaged(seed, random) : RandomSpec.draw(seed, random);
     try (SimulationRun simulationRun = new SimulationRun(spec, disabledSafeguard)) {
+      if (managed) {
+        planMembershipChanges(simulationRun, spec);
+      }
       simulate(simulationRun, spec);
       simulationRun.tally().world(simulationRun.scheduler().done(), simulationRun);
-      return simulationRun.tally();
-    }
-  }
-
-  private String runWithTrace() {
-    SimulationRunSpec spec = RandomSpec.draw(seed, random);
-    try (SimulationRun simulationRun = new SimulationRun(spec, disabledSafeguard)) {
-      simulate(simulationRun, spec);
-      return simulationRun.trace().toString();
+      return result.apply(simulationRun);
     }
   }
 
@@ -124,7 +118,7 @@ public final class RandomSimulationRun {
       simulationRun.tally().ending(finalState.name());
     } catch (RuntimeException failure) {
       throw new FailedWorld(
-          seed, spec + "\n" + simulationRun.trace() + "\n" + simulationRun.state(), failure);
+          seed, managed, spec + "\n" + simulationRun.trace() + "\n" + simulationRun.state(), failure);
     }
   }
 
@@ -232,11 +226,18 @@ public final class RandomSimulationRun {
   public static final class FailedWorld extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    FailedWorld(long seed, String trace, Throwable cause) {
+    private final long seed;
+
+    FailedWorld(long seed, boolean managed, String trace, Throwable cause) {
       super(
-          "%s%n%nTo reproduce the run with seed %d: -Dsimulation.seed=%d%n%s"
-              .formatted(cause.getMessage(), seed, seed, trace),
+          "%s%n%nTo reproduce: ./failover bench simulation --seed %d%s%n%s"
+              .formatted(cause.getMessage(), seed, managed ? " --managed" : "", trace),
           cause);
+      this.seed = seed;
+    }
+
+    public long seed() {
+      return seed;
     }
   }
 }

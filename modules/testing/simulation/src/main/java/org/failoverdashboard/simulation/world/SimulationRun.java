@@ -259,6 +259,12 @@ public final class SimulationRun
     return statements.running(tables, checkerFor(node).spec().cluster().id());
   }
 
+  /** Whether the control database holds an intent to run the step on the node. */
+  public boolean hasIntent(FailoverStep step, String node) {
+    ClusterSpec spec = checkerFor(node).spec();
+    return new ActualClusterState(this, spec).hasIntent(step, nodeId(spec, node));
+  }
+
   /**
    * Restarts a primary from an old snapshot. What it acknowledges from now on is another history.
    */
