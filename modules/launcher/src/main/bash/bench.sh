@@ -52,7 +52,7 @@ compile_tests() {
 bench_simulation() {
   compile_tests simulation "$REPO/.failover/logs/bench-simulation.log"
   "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Djdk.virtualThreadScheduler.parallelism=1 \
-    -cp "target/test-classes:$(cat target/dependencies)" org.failoverdashboard.simulation.SimulationBench "$@"
+    -cp "target/test-classes:target/classes:$(cat target/dependencies)" org.failoverdashboard.simulation.SimulationBench "$@"
 }
 
 bench_servers() {

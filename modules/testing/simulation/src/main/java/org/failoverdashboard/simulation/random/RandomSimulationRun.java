@@ -118,7 +118,10 @@ public final class RandomSimulationRun {
       simulationRun.tally().ending(finalState.name());
     } catch (RuntimeException failure) {
       throw new FailedWorld(
-          seed, managed, spec + "\n" + simulationRun.trace() + "\n" + simulationRun.state(), failure);
+          seed,
+          managed,
+          spec + "\n" + simulationRun.trace() + "\n" + simulationRun.state(),
+          failure);
     }
   }
 
