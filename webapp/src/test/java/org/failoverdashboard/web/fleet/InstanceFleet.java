@@ -184,7 +184,7 @@ final class InstanceFleet implements AutoCloseable {
     // What they say may be of the time before a switchover that has just ended.
     Eventually.holds(
         "the old primary to rejoin",
-        () -> orders.nodes().stream().filter(LabNode::isPrimary).count() == 1);
+        () -> orders.primary().filter(orders::awaitStreaming).isPresent());
     for (FleetInstance instance : instances) {
       Eventually.holds(
           instance + " to say that " + ORDERS + " is healthy",
@@ -235,6 +235,11 @@ final class InstanceFleet implements AutoCloseable {
   /** Ends every fault, and waits until all is as it was. */
   void heal() {
     instances.forEach(instance -> instance.network().heal());
+    // A test whose failover was refused leaves no primary, and every later test would time out.
+    LabNode primary = orders.node(database.primary(ORDERS));
+    if (orders.primary().isEmpty() && !primary.server().isRunning()) {
+      primary.server().start();
+    }
     awaitHealthy();
   }
 

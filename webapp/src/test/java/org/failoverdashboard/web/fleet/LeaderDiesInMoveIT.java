@@ -49,6 +49,8 @@ final class LeaderDiesInMoveIT extends FleetTestBase {
           "the way home",
           TIMEOUT,
           () -> fleet.awaitLeader().get(movePath).path("move").path("ended_at").isTextual());
+      // The move ends before the former primary has rejoined.
+      fleet.awaitHealthy();
     }
   }
 

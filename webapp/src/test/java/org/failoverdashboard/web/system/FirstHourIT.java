@@ -16,11 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Follows the manual setup and the rejoin page as a new user would. {@code ./failover test --suite
- * setup} builds all that is run here before; other tests of this module may run before the launcher
- * is there.
- */
+/** Follows the manual setup and the rejoin page as a new user would. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("setup")
 final class FirstHourIT {
