@@ -107,7 +107,7 @@ other_components() {
 make_sbom() {
   other_components "$1" >"$1.components"
   rm -f "$REPO/target/bom.json"
-  maven -pl webapp,modules/launcher -am cyclonedx:makeAggregateBom
+  maven -Dmaven.test.skip -pl webapp,modules/launcher -am cyclonedx:makeAggregateBom
   sed -e 's/-SNAPSHOT//g' -e "/^  \"components\" : \[/r $1.components" "$REPO/target/bom.json" >"$1.cdx.json"
   rm "$1.components"
 }
