@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
@@ -40,6 +42,12 @@ record ReadinessCheck(
 
   static final String RELOAD_SQL = ";\nSELECT pg_reload_conf()";
 
+  private static final Pattern PLACEHOLDER_PATTERN = Pattern.compile("\\{(node|name|value)}");
+
+  /** Matches a statement that resolves operators, or functions with arguments. */
+  private static final Pattern OVERLOADABLE_PATTERN =
+      Pattern.compile("(?im)(^|; )(SELECT|DO|COPY) (?!\\w+\\(\\);)");
+
   /** Creates a check without a SQL statement. */
   ReadinessCheck(
       String id,
@@ -67,10 +75,17 @@ record ReadinessCheck(
       return fillPlaceholders(text, name, value);
     }
 
+    /** One pass, because a name that a database user chose may itself look like a placeholder. */
     private String fillPlaceholders(String text, String names, String values) {
-      return text.replace("{node}", node.map(Node::name).orElse("the cluster"))
-          .replace("{name}", names)
-          .replace("{value}", values);
+      return PLACEHOLDER_PATTERN
+          .matcher(text)
+          .replaceAll(match ->
+              Matcher.quoteReplacement(
+                  switch (match.group(1)) {
+                    case "name" -> names;
+                    case "value" -> values;
+                    default -> node.map(Node::name).orElse("the cluster");
+                  }));
     }
   }
 
@@ -97,10 +112,20 @@ record ReadinessCheck(
             remedy.replace("{address}", context.primaryAddress()), joinedNames, joinedValues),
         statement == null
             ? null
-            : nodeHits.stream()
-                .map(hit -> hit.formatMessage(statement))
-                .distinct()
-                .collect(joining(";\n", "", ";")));
+            : withSafeSearchPath(
+                nodeHits.stream()
+                    .map(hit -> hit.formatMessage(statement))
+                    .distinct()
+                    .collect(joining(";\n", "", ";"))));
+  }
+
+  /**
+   * A superuser runs the statements, and a user's overload in another schema could match better.
+   */
+  private static String withSafeSearchPath(String statements) {
+    return OVERLOADABLE_PATTERN.matcher(statements).find()
+        ? "SET search_path = pg_catalog;\n" + statements
+        : statements;
   }
 
   private static String joinDistinct(List<Hit> nodeHits, Function<Hit, String> extractor) {

@@ -38,6 +38,7 @@ public final class LostRowsSql {
     List<Row> uncertainRows = rowsWithOrigin(Origin.REINSERTED, Origin.UNKNOWN);
     addHeader();
     lines.add("SET client_encoding = 'UTF8';").add("BEGIN;");
+    addPrivilegeCheck();
     if (!table.triggers().isEmpty()) {
       lines.add(
           "-- These triggers already ran. The rows that they wrote are in the other tables' files.");
@@ -83,6 +84,24 @@ public final class LostRowsSql {
     lines
         .add("-- Review the rows first: clients may have repeated them, or reused their keys.")
         .add("-- Apply this file once. It does not repeat deletes or DDL, or advance sequences.");
+  }
+
+  /** SET ROLE would not help, because the owner's functions could reset it. */
+  private void addPrivilegeCheck() {
+    lines.add(
+        """
+        SET LOCAL failover.target = %s;
+        DO $$ DECLARE path pg_catalog.text := pg_catalog.current_setting('search_path'); BEGIN
+          SET LOCAL search_path = pg_catalog;
+          IF current_setting('failover.trust_owner', true) IS DISTINCT FROM 'on' AND EXISTS (SELECT FROM pg_class
+              WHERE oid = current_setting('failover.target')::regclass AND NOT pg_has_role(relowner, session_user, 'member')) THEN
+            RAISE 'Nothing was restored, because the constraints and indexes of the table would run its owner''s code with your privileges.'
+              USING HINT = 'Log in as the owner. If you trust that role, set PGOPTIONS=--failover.trust_owner=on instead.';
+          END IF;
+          PERFORM set_config('search_path', path, true);
+        END $$;\
+        """
+            .formatted(quoteLiteral(name)));
   }
 
   private void alterTriggers(String action) {
