@@ -4,7 +4,7 @@
 #
 #   failover-host PORT check [HOST:PORT...]    tests this host and its logins to other nodes, and changes nothing
 #   failover-host PORT restart
-#   failover-host PORT rejoin NODE PRIMARY_HOST PRIMARY_PORT APPLICATION_NAME [--require FEATURE]
+#   failover-host PORT rejoin NODE PRIMARY_HOST PRIMARY_PORT APPLICATION_NAME [--require FEATURE] [--dry-run]
 set -euo pipefail
 PATH=$PATH:/usr/sbin:/sbin
 self=$(readlink -f "$0")
@@ -15,21 +15,52 @@ refuse() { echo "failover-host: $1" >&2; exit "${2:-2}"; }
 usage() { refuse 'only the actions check, restart and rejoin are allowed'; }
 is_peer() { [[ " $PEERS " == *" $1 "* ]]; }
 
-# run_check NAME PEER COMMAND...: prints one result. A command that cannot run its test exits with 77.
+# run_check NAME PEER COMMAND...: prints one result. A command that cannot run its test exits with 77, or times out.
 run_check() {
   local output status=passed
-  output=$("${@:3}" 2>&1) || { [ $? = 77 ] && status=unverified || status=failed; }
+  output=$("${@:3}" 2>&1) || { [[ $? =~ ^(77|124)$ ]] && status=unverified || status=failed; }
+  # A server that accepts the TCP connection is only slow.
+  # shellcheck disable=SC2016 # the inner shell expands these
+  if [[ $output == *'timeout expired'* ]] && timeout 2 bash -c ': <"/dev/tcp/${1%:*}/${1##*:}"' - "$2" 2>/dev/null; then status=unverified; fi
   output=$(grep -m 1 -E 'FATAL|ERROR' <<<"$output" || head -n 1 <<<"$output")
   output=${output#rejoin: }
   printf 'check\t%s\t%s\t%s\t%.400s\n' "$1" "$2" "$status" "${output#*connection to server * failed: }"
 }
 
 check_sudo() {
-  local unit=${systemd_unit-} action
-  [ -n "$unit" ] || return 0
-  for action in start stop; do
-    sudo -n -l systemctl "$action" "$unit" >/dev/null 2>&1 || die "$owner may not run 'sudo systemctl $action $unit'"
-  done
+  [[ -n $systemd_unit && $user_id != 0 ]] || return 0
+  sudo_is_listed || die "$(sudo_error)"
+  ! sudo_is_proved || return 0
+  ! sudo -n -l systemctl is-active "$systemd_unit" >/dev/null 2>&1 || die "$(sudo_error). A later sudoers entry may override the rule"
+  echo "the rule lacks 'systemctl is-active $systemd_unit', with which it is tested"
+  return 77
+}
+
+check_unit() { [ -z "$systemd_unit" ] || is_unit_active || ! is_running || die "the unit $systemd_unit is not active"; }
+
+check_shared_memory() { ! logout_removes_shared_memory || die "$owner is not a system user, and RemoveIPC is on"; }
+
+# Other nodes need every file of this one, once it is their source.
+check_files() {
+  local file
+  file=$(as_postgres find -L "$DATA" -maxdepth 3 \( -name 'pgsql_tmp*' -o -path "$DATA/base/*" -type d -readable \) -prune -o \
+    \( -type p -o -type s -o ! -type l ! -readable \) -exec test -e {} \; -print -quit 2>/dev/null) || true
+  [ -z "$file" ] || die "$owner cannot read $file as an ordinary file or directory"
+}
+
+# The dry run of a rejoin, for the case that this node crashes as the primary and PEER replaces it.
+check_rejoin() {
+  is_peer "$1" || return 77
+  rebuild='' periodic=yes fact[request]=rejoin
+  set_source "${1%:*}" "${1##*:}" rejoin.sh
+  use_temporary_scratch
+  examine_servers 2>/dev/null
+  ! is source unreachable || { echo 'the replication login failed'; return 77; }
+  is data usable || { echo 'this node has no usable data'; return 77; }
+  fact[source]=primary fact[later_timeline]=source fact[role]=primary fact[history]=diverged
+  plan_rejoin 2>/dev/null
+  [ "$action" != refuse ] || die "it would be refused, because $reason"
+  [[ $action == rewind || -z $REWIND ]] || die "it would take a full copy, because $reason"
 }
 
 check_space() {
@@ -39,7 +70,7 @@ check_space() {
     free=$(($(df -k --output=avail "$place/" | tail -n 1) >> 10))
     [ "$free" -ge 1024 ] || die "only $free MB are free in $place"
     [ "$place" != "$DATA/pg_wal" ] || continue
-    used=$(timeout 4 du -sxm --exclude=pg_wal "$place/" 2>/dev/null | cut -f 1)
+    used=$(timeout 4 du -sxm --exclude=pg_wal --exclude='.rejoin-*' "$place/" 2>/dev/null | cut -f 1)
     [ -n "$used" ] || { echo "measuring $place took more than 4 s"; return 77; }
     [ "$free" -gt "$used" ] || die "a full copy in $place would need $used MB, but only $free MB are free"
   done
@@ -48,12 +79,12 @@ check_space() {
 # login PEER PARAMETERS STATEMENT
 login() {
   is_peer "$1" || die "$1 is not among the PEERS in $settings"
-  as_postgres timeout 6 psql -w -XAtq -d "$2 host=${1%:*} port=${1##*:} connect_timeout=4" -c "$3" >/dev/null
+  as_postgres timeout 9 psql -w -XAtq -d "$2 host=${1%:*} port=${1##*:} connect_timeout=6" -c "$3" >/dev/null
 }
 
 check_rewind() {
   [ -n "$REWIND" ] || { echo "REWIND is empty in $settings"; return 77; }
-  login "$1" "$REWIND" "SELECT pg_ls_dir('pg_tblspc', true, false), pg_stat_file('PG_VERSION', true),
+  login "$1" "$REWIND" "SET search_path = pg_catalog; SELECT pg_ls_dir('pg_tblspc', true, false), pg_stat_file('PG_VERSION', true),
     pg_read_binary_file('PG_VERSION'), pg_read_binary_file('PG_VERSION', 0, 1, true)"
 }
 
@@ -61,10 +92,11 @@ check_rewind() {
 check_streaming() {
   [ -e "$DATA/standby.signal" ] || return 0
   is_peer "$1" || return 77
-  local psql=(timeout 6 psql -w -XAtq -h "$(sed -n 5p "$DATA/postmaster.pid" 2>/dev/null)" -p "$port" -d postgres)
+  local psql=(timeout 9 psql -w -XAtq -h "$(sed -n 5p "$DATA/postmaster.pid" 2>/dev/null)" -p "$port" -d postgres)
   as_postgres "${psql[@]}" -c SELECT >/dev/null || return 77
   as_postgres "${psql[@]}" -v ON_ERROR_STOP=1 >/dev/null \
-    -v "options=host=${1%:*} port=${1##*:} connect_timeout=4 target_session_attrs=any dbname=replication replication=true hostaddr=" <<'SQL'
+    -v "options=host=${1%:*} port=${1##*:} connect_timeout=6 target_session_attrs=any dbname=replication replication=true hostaddr=" <<'SQL'
+SET search_path = pg_catalog;
 SELECT CASE WHEN c !~ '^postgres(ql)?://' THEN c || ' ' || :'options'
             ELSE rtrim(c, '?&') || CASE WHEN regexp_replace(c, '//[^/@]*@', '') ~ '\?.' THEN '&' ELSE '?' END
                  || replace(:'options', ' ', '&') END AS target
@@ -87,18 +119,30 @@ check() {
   primary_version() { :; }
   run_check script '' find_server
   find_server >/dev/null 2>&1
-  for peer; do run_check streaming_login "$peer" check_streaming "$peer" & done
+  for peer; do
+    run_check streaming_login "$peer" check_streaming "$peer" &
+    run_check rejoin "$peer" check_rejoin "$peer" &
+  done
+  run_check shared_memory '' check_shared_memory
   run_check sudo '' check_sudo
+  run_check unit '' check_unit
+  run_check files '' check_files
   run_check space '' check_space
 }
 
 restart() {
   find_server
-  DATA=$(readlink -f "$DATA")
   lock_data
+  local output='' status=0
+  use_temporary_scratch
+  remove_temporary_settings
+  if read_control && is_standby && [ "$(configured recovery_target_timeline)" = latest ]; then
+    output=$(why_stray_timeline "$(own_timeline)" "$(lsn "$(control 'Minimum recovery ending location')")")
+  fi
+  [ -z "$output" ] || fail "$output."
+  use_systemd || fail "$(sudo_error). Run failover setup again."
   trap '' HUP # a closed connection must not leave the server stopped
-  local output status=0
-  output=$({ stop_server && start_standby; } 2>&1) || status=$?
+  output=$({ stop_server && start_or_explain 'the server'; } 2>&1) || status=$?
   echo "$output"
   return "$status"
 }
@@ -109,17 +153,19 @@ if [ $# = 0 ]; then
   set -- "${words[@]}"
 fi
 [[ ${1-} =~ ^[0-9]{1,5}$ && ${2-} =~ ^(check|restart|rejoin)$ ]] || usage
-port=$1 action=$2
+port=$1 host_action=$2
 shift 2
 export FAILOVER_REJOIN_CONF=/etc/failover-host/$port.conf
 for file in "$rejoin" "$FAILOVER_REJOIN_CONF"; do [ -r "$file" ] || refuse "$file is missing" 127; done
 # shellcheck source=modules/failover/src/main/bash/rejoin.sh
 . "$rejoin"
 PATH=${BIN:+$BIN:}$PATH
-case $action in
+protect_shared_memory
+case $host_action in
   check) check "$@" ;;
   restart) if [ $# = 0 ]; then restart; else usage; fi ;;
   rejoin)
+    [[ ${1-} != -* ]] || usage
     # Otherwise a stolen key could replace the data with that of any server.
     is_peer "${2-}:${3-}" || refuse "${2-}:${3-} is not among the PEERS in $settings. Run failover setup again."
     exec bash "$rejoin" "$@"

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# rejoin.sh NODE PRIMARY_HOST PRIMARY_PORT [APPLICATION_NAME]: makes this host's PostgreSQL server a standby of the
-# given primary. APPLICATION_NAME is its name in synchronous_standby_names and defaults to NODE.
-# Run it on the database host, as postgres or root; see docs/operations/rejoin.md. It uses pg_rewind if possible, and otherwise
-# takes a base backup next to the old data. With --require base-backup at the end it always takes one, and also accepts
-# an empty, damaged or outdated data directory. Put settings in /etc/failover-rejoin.conf, as NAME='value':
+# rejoin.sh NODE PRIMARY_HOST PRIMARY_PORT [APPLICATION_NAME] [--dry-run]: makes this host's PostgreSQL server a standby
+# of the given primary. APPLICATION_NAME is its name in synchronous_standby_names and defaults to NODE.
+# Run it on the database host, as postgres or root; see docs/operations/rejoin.md. It uses pg_rewind if needed and possible,
+# and otherwise takes a base backup. --dry-run only prints that choice. With --require base-backup at the end it always
+# takes one, and also accepts an empty, damaged or outdated data directory.
+# Put settings in /etc/failover-rejoin.conf, as NAME='value':
 CLUSTER=                                # Debian: version/name, such as 15/main; required if there are several
 DATA=                                   # data directory, if it is not in the Debian or RHEL default location
 BIN=                                    # directory of the PostgreSQL binaries
@@ -13,77 +14,73 @@ REWIND='user=rewind dbname=postgres'    # pg_rewind connection parameters; empty
 SLOT=                                   # replication slot; defaults to the server's primary_slot_name
 WAL_DIRECTORY=                          # target of the pg_wal link, for a rebuild of an empty data directory
 COPY_OPTIONS=                           # more options of pg_basebackup, such as --tablespace-mapping=OLD=NEW
+EXTENSION_DATA='pg_tde|pg_encryption|pg_foreign_file|cstore_fdw|orioledb_.*'
+                                        # names in the data directory that hold data of extensions, and so come from the primary
 RESTORE=                                # shell command that restores a backup into the empty directory %p. It is tried
                                         # before pg_basebackup; see docs/operations/wal-archive.md
 RESTORE_TABLESPACE=                     # appended to RESTORE for each tablespace: %o is its OID, %p its directory
 RESTORE_SECONDS=7200                    # time limit for the restore and its WAL replay
 RESTORE_STALL_SECONDS=300               # time limit for a restored server to get its next WAL segment
 ARCHIVE_SECONDS=60                      # time limit for archiving the remaining WAL before the rejoin
+STOP_SECONDS=180                        # time limit for a fast shutdown, after which an immediate one follows
 SAVE_DIRECTORY=                         # for the diverged WAL and the server log; defaults to ~postgres/rejoin-saved
 SAVE_DAYS=30                            # a later rejoin deletes what was saved there more than this many days ago
 REPORT_ROWS=100000                      # maximum number of lost rows to report; 0: no row values leave this host
 REPORT_SECONDS=300                      # time limit for reading the lost rows of one database
+UNIT=                                   # systemd unit, if it is not found automatically
 START=                                  # start and stop commands, to replace pg_ctlcluster, systemctl
 STOP=                                   # or pg_ctl
 set -euo pipefail
 
+### Generated from src/main/rejoin/common.sh by assemble.sh
+# Messages, settings and file helpers.
+
 say() { printf 'rejoin: %s\n' "$*"; }
 die() { say "$*" >&2; exit 1; }
 
-rebuild='' required=''
+# Ends the script with the cause and the state in which it leaves the server.
+fail() { die "$* $outcome"; }
+outcome='Nothing was changed.'
+
 settings=${FAILOVER_REJOIN_CONF:-/etc/failover-rejoin.conf}
 # shellcheck source=/dev/null
 [ ! -e "$settings" ] || . "$settings"
-for name in SAVE_DAYS REPORT_ROWS REPORT_SECONDS RESTORE_SECONDS RESTORE_STALL_SECONDS; do
-  [[ ${!name} =~ ^(0|[1-9][0-9]{0,8})$ ]] || die "$name in $settings must be a whole number, but is '${!name}'. Nothing was changed."
+for name in SAVE_DAYS REPORT_ROWS REPORT_SECONDS RESTORE_SECONDS RESTORE_STALL_SECONDS STOP_SECONDS; do
+  [[ ${!name} =~ ^(0|[1-9][0-9]{0,8})$ ]] || fail "$name in $settings must be a whole number, but is '${!name}'."
 done
-usual_files='postgresql.conf pg_hba.conf pg_ident.conf pg_hosts.conf server.crt server.key root.crt root.crl'
-data_files='base|global|pg_(commit_ts|dynshmem|logical|multixact|notify|replslot|serial|snapshots|stat|stat_tmp|subtrans|tblspc|twophase|wal|xact)'
-made_here=.replaced-by-rejoin # marks each .old directory that this script may delete
-restore_marker=.restored-by-rejoin # holds the primary's timeline until a restored server streams
-rewind_marker=0-interrupted-pg_rewind-of-
-no_end=7FFFFFFF/FFFFFFFF      # the end of a current timeline
-debian_log='' systemd_stop='' known_wal='' may_discard='' data_source='' restore_error=''
-keep_all_wal="wal_keep_size = '1000TB'"
-# Without these, a primary that fails during the rejoin would block it, and every retry, for hours.
-timeouts='connect_timeout=10 keepalives_idle=5 keepalives_interval=5 keepalives_count=3 tcp_user_timeout=20000'
-declare -A disks=() # the WAL and tablespace directories, by their link in the data directory
-cd /   # postgres may not have access to the caller's directory
+user_id=$(id -u)
+cd / # postgres may not have access to the caller's directory
 
 as_postgres() {
-  if [ "$(id -u)" = 0 ]; then runuser -u "$owner" -- "$@"; else "$@"; fi
+  if [ "$user_id" = 0 ]; then runuser -u "$owner" -- "$@"; else "$@"; fi
 }
 
 # Quote a value for a connection string and for a configuration file (PostgreSQL manual, 34.1.1.1 and 20.1.2).
 quoted() { printf "'%s'" "$(printf %s "$1" | sed "s/[\\\\']/\\\\&/g")"; }
 setting() { printf "%s = '%s'\n" "$1" "$(printf %s "$2" | sed "s/\\\\/&&/g; s/'/''/g")"; }
 
-# Starts and stops the server through its systemd unit, unless START is set.
-use_systemd() {
-  local systemctl=systemctl
-  [ -z "$START" ] || return 0
-  systemd_unit=$1
-  if [ "$(id -u)" != 0 ]; then
-    systemctl='sudo -n systemctl'
-    if ! sudo -n -l systemctl start "$1" >/dev/null 2>&1; then
-      say "warning: $(id -un) may not run 'sudo systemctl start $1', so the server will run outside systemd. Add the sudo rule from the manual."
-      return
-    fi
-  fi
-  START="$systemctl start $systemd_unit" systemd_stop="$systemctl stop $systemd_unit"
+is_there() { [ -e "$1" ] || [ -L "$1" ]; }
+kilobytes() { { as_postgres du -skc --exclude=pg_wal "$@" 2>/dev/null || true; } | tail -n 1 | cut -f 1; }
+
+# Replaces a file atomically and durably. A link to it and its mode stay, even a read-only one.
+write_file() { # FILE CONTENT
+  # shellcheck disable=SC2016 # the inner shell expands these
+  as_postgres bash -ec 'umask 077; file=$(readlink -m "$0") new=$file.rejoin-tmp
+    [ ! -e "$new" ] || rm -f "$new"
+    cat >"$new"
+    [ ! -e "$file" ] || chmod --reference="$file" "$new"
+    sync "$new"; mv -f "$new" "$file"; sync "${file%/*}"' "$1" <<<"$2"
 }
 
-# Checks for a data directory that is empty, or holds an interrupted base backup: pg_control is copied last. Only a
-# requested rebuild fills it, because an unmounted volume looks the same.
-is_new_host() {
-  [ -n "$rebuild" ] && [ -d "$DATA" ] && [ ! -e "$DATA/global/pg_control" ] &&
-    { is_empty "$DATA" || grep -qsx 'LABEL: rejoin.sh' "$DATA/backup_label"; }
+remove() {
+  local path
+  for path; do ! is_there "$path" || as_postgres rm -rf --one-file-system "$path" || return; done
 }
 
-# A volume that is mounted at pg_wal cannot be removed, so an empty directory of that name does not count.
-is_empty() { [ -z "$(entries "$1" ! \( -name pg_wal -empty \) 2>&1)" ]; }
-entries() { find "$1" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name .rejoin-new "${@:2}"; }
-has_data() { [ -s "$DATA/PG_VERSION" ] || is_new_host || [[ -n $rebuild && (-d $DATA/pg_xact || -d $DATA/pg_multixact) ]]; }
+### Generated from src/main/rejoin/server.sh by assemble.sh
+# Finds, stops and starts the local server.
+
+rebuild='' debian_log=''
 
 # Debian keeps the configuration outside the data directory. A new host has none inside with any layout, so its
 # directory is looked up among Debian's clusters.
@@ -92,36 +89,31 @@ is_debian_cluster() {
   command -v pg_lsclusters >/dev/null || return 1
   [ -z "$CLUSTER" ] || return 0
   [ ! -e "$DATA/postgresql.conf" ] || return 1
-  [[ -n $rebuild && -d $DATA ]] || return 0
+  [ -d "$DATA" ] || return 0
   while read -r _ _ _ _ _ paths; do
     if [[ $paths == "$DATA "* || ${paths%% *} -ef $DATA ]]; then return 0; fi
   done < <(pg_lsclusters -h)
   return 1
 }
 
-find_server() {
-  local named=$DATA found unit home
-  if is_debian_cluster; then
-    found=$(pg_lsclusters -h | awk -v want="$CLUSTER" '!want || $1 "/" $2 == want { print $1, $2, $5 }')
-    [ "$(grep -c . <<<"$found")" = 1 ] || die "CLUSTER in $settings must name one of: $(pg_lsclusters -h | awk '{ printf "%s/%s ", $1, $2 }')"
-    read -r version name owner <<<"$found"
-    BIN=${BIN:-/usr/lib/postgresql/$version/bin}
-    config=${PG_CLUSTER_CONF_ROOT:-/etc/postgresql}/$version/$name/postgresql.conf
-    DATA= # read it from the configuration instead
-    DATA=$(configured data_directory)
-    has_data || die "no data directory at '$DATA'. Check data_directory in $config."
-    [ -z "$named" ] || [ "$named" -ef "$DATA" ] || die "DATA in $settings is '$named', but $version/$name uses '$DATA'. Nothing was changed."
-    debian_log=$(readlink -e "${config%/*}/log" || echo "/var/log/postgresql/postgresql-$version-$name.log")
-    unit=postgresql@$version-$name
-    if [ -z "${PG_CLUSTER_CONF_ROOT-}" ] && [ "$(systemctl show -p LoadState "$unit" 2>/dev/null)" = LoadState=loaded ]; then
-      use_systemd "$unit"
-    fi
-    START=${START:-pg_ctlcluster $version $name start}
-    STOP=${STOP:-pg_ctlcluster $version $name stop -m fast}
-    return
-  fi
+find_debian_server() {
+  local named=$DATA found name
+  found=$(pg_lsclusters -h | awk -v want="$CLUSTER" '!want || $1 "/" $2 == want { print $1, $2, $5 }')
+  [ "$(grep -c . <<<"$found")" = 1 ] || die "CLUSTER in $settings must name one of: $(pg_lsclusters -h | awk '{ printf "%s/%s ", $1, $2 }')"
+  read -r version name owner <<<"$found"
+  BIN=${BIN:-/usr/lib/postgresql/$version/bin}
+  config=${PG_CLUSTER_CONF_ROOT:-/etc/postgresql}/$version/$name/postgresql.conf
+  DATA= # read it from the configuration instead
+  DATA=$(configured data_directory)
+  resolve_data || die "no data directory at '$DATA'. Check data_directory in $config."
+  [ -z "$named" ] || [ "$named" -ef "$DATA" ] || fail "DATA in $settings is '$named', but $version/$name uses '$DATA'."
+  debian_log=$(readlink -e "${config%/*}/log" || echo "/var/log/postgresql/postgresql-$version-$name.log")
+  debian_name=$name
+}
+
+find_other_server() {
   [ -n "$DATA" ] || DATA=$({ ls -d /var/lib/pgsql/data /var/lib/pgsql/*/data 2>/dev/null || true; } | tail -n 1)
-  has_data || die "no data directory at '$DATA'. Set DATA in $settings."
+  resolve_data || die "no data directory at '$DATA'. Set DATA in $settings."
   owner=$(stat -c %U "$DATA") config=$DATA/postgresql.conf
   if [ -n "$rebuild" ]; then
     version=$(primary_version)
@@ -132,175 +124,131 @@ find_server() {
     for BIN in "/usr/pgsql-$version/bin" "/usr/lib/postgresql/$version/bin" ""; do [ ! -d "$BIN" ] || break; done
     BIN=${BIN:-$(dirname "$(readlink -f "$(command -v pg_rewind)")")}
   fi
-  for unit in "postgresql-$version" postgresql; do # the host may have several units; match by PGDATA
-    home=$(systemctl show -p Environment "$unit" 2>/dev/null | sed -nE 's/.*[= ]"?PGDATA=([^" ]*).*/\1/p' || true)
-    if [ "$home" -ef "$DATA" ]; then use_systemd "$unit"; fi
+}
+
+resolve_data() {
+  [ -d "$DATA" ] || return
+  DATA=$(readlink -f "$DATA")
+  [ -s "$DATA/PG_VERSION" ] || is_new_host || [[ -n $rebuild && (-d $DATA/pg_xact || -d $DATA/pg_multixact) ]]
+}
+
+# The directory $state exists until a rejoin has succeeded. The files $state.* outlast it.
+find_server() {
+  debian_name=''
+  if is_debian_cluster; then find_debian_server; else find_other_server; fi
+  home=$(getent passwd "$owner" | cut -d : -f 6)
+  state=$home/.rejoin-$(cksum <<<"$DATA" | cut -d ' ' -f 1)
+  SAVE_DIRECTORY=$(readlink -m "${SAVE_DIRECTORY:-$home/rejoin-saved}")
+  systemd_unit=$(find_unit)
+}
+
+lock_data() {
+  as_postgres touch "$state.lock" || fail "$owner cannot write to its home directory '$home'."
+  exec 9<"$state.lock" # the server must not inherit this descriptor
+  flock -n 9 || fail "another rejoin.sh is running on $DATA."
+}
+
+postmaster_pid() { head -n 1 "$DATA/postmaster.pid" 2>/dev/null; }
+
+# After a reboot, the recorded PID may belong to another process. pg_ctl would take that for the server.
+is_running() {
+  local pid directory
+  pid=$(postmaster_pid) && pid=${pid#-} && [[ $pid =~ ^[0-9]+$ ]] || return
+  directory=/proc/$pid/cwd
+  if [ -e "$directory" ]; then
+    [ "$directory" -ef "$DATA" ]
+  else
+    grep -qsE '^[0-9]+ \((postgres|postmaster)\) [^Z]' "/proc/$pid/stat"
+  fi
+}
+
+signal_server() { ! is_running || as_postgres "$BIN/pg_ctl" kill "$1" "$(postmaster_pid | tr -d -)"; }
+is_stopping() { grep -qs '^stopping' "$DATA/postmaster.pid"; }
+
+# Prints the titles of the server's processes, such as "archiver archiving 000000010000000000000007".
+server_processes() {
+  local status
+  { grep -lsE "^PPid:\s$(postmaster_pid)$" /proc/[0-9]*/status || true; } | while read -r status; do
+    { tr -d '\0' <"${status%/*}/cmdline"; } 2>/dev/null || true
+    echo
+  done | sed -E 's/^postgres: ([^ ]*: )?//; s/ +$//; /^(logger|stats collector)?$/d' | paste -sd , | cut -c 1-300
+}
+
+request_stop() {
+  [ -z "$systemctl" ] || $systemctl stop "$systemd_unit" || true # has no effect on a server outside the unit
+  if [ -n "$STOP" ]; then $STOP || true; else signal_server INT || true; fi
+}
+
+# Succeeds once the server has stopped, and fails if the shutdown hangs. After the shutdown checkpoint, the server waits
+# only for its archiver and its standbys, so a short time without progress is enough.
+await_shutdown() { # PID_OF_STOP_COMMAND
+  local started=$SECONDS polled=$SECONDS progressed=$SECONDS processes previous=''
+  while is_running; do
+    sleep 0.05
+    ((SECONDS > polled)) || continue
+    polled=$SECONDS processes=$(server_processes)
+    if [[ -n $STOP && ! -d /proc/$1 ]] && ((SECONDS - started > 2)) && ! is_stopping && is_running; then
+      fail "cannot stop the server in $DATA. Check STOP in $settings."
+    fi
+    if [ "$processes" != "$previous" ] || ! read_control || ! is_shut_down; then previous=$processes progressed=$SECONDS; fi
+    ((SECONDS - progressed < 15 && SECONDS - started < STOP_SECONDS)) || return 1
   done
 }
 
-data_version() { sed "s/^$rewind_marker//" "$DATA/PG_VERSION" 2>/dev/null || true; }
+stop_server() {
+  local stopper deadline
+  request_stop 9<&- &
+  stopper=$!
+  if ! await_shutdown "$stopper"; then
+    say "the shutdown is waiting for: $(server_processes). Using an immediate shutdown."
+    signal_server QUIT || true
+    deadline=$((SECONDS + 30))
+    while is_running; do
+      ((SECONDS < deadline)) || die "cannot stop the server in $DATA, because these processes do not exit: \
+postmaster $(postmaster_pid),$(server_processes). Check the disks and mounts of the host."
+      sleep 0.2
+    done
+  fi
+  wait "$stopper"
+}
 
 # The shutdown checkpoint would recycle the WAL that pg_rewind and the report need.
-stop_server() {
-  local retains=
-  if is_running && [ -s "$DATA/PG_VERSION" ] && as_postgres tee -a "$DATA/postgresql.auto.conf" <<<"$keep_all_wal" >/dev/null; then
-    retains=yes
-    as_postgres "$BIN/pg_ctl" -D "$DATA" -s reload || true
-  fi
-  $systemd_stop || true # has no effect on a server that was started outside systemd
-  if [ -n "$STOP" ]; then
-    $STOP || true # it may be down
-  elif is_running; then
-    as_postgres "$BIN/pg_ctl" -D "$DATA" -m fast -t 600 -w stop || true
-  fi
-  [ -z "$retains" ] || as_postgres sed -i --follow-symlinks "/^$keep_all_wal$/d" "$DATA/postgresql.auto.conf" || true
-  is_running || return 0
-  as_postgres "$BIN/pg_ctl" -D "$DATA" -s reload || true
-  die "cannot stop the server in $DATA. Nothing was changed."
+stop_keeping_wal() {
+  if is_running && edit_settings append_line "$keep_all_wal"; then signal_server HUP || true; fi
+  stop_server
+  remove_temporary_settings
 }
 
-is_running() {
-  if [ -e "$DATA/PG_VERSION" ]; then
-    as_postgres "$BIN/pg_ctl" -D "$DATA" status >/dev/null
-  else # pg_ctl would report a damaged directory as not running
-    [ "/proc/$(head -n 1 "$DATA/postmaster.pid" 2>/dev/null)/cwd" -ef "$DATA" ]
-  fi
-}
-
-# Without -l the server would keep this script's output open.
 start_server() {
-  if [ -n "$START" ]; then $START; else as_postgres "$BIN/pg_ctl" -D "$DATA" -l "$DATA/start.log" -w start; fi 9<&-
+  if [ -n "$START" ]; then
+    $START
+  elif [ -n "$systemctl" ]; then
+    $systemctl start "$systemd_unit"
+  elif [ -n "$debian_name" ]; then
+    pg_ctlcluster "$version" "$debian_name" start
+  else # without -l, the server would keep this script's output open
+    as_postgres "$BIN/pg_ctl" -D "$DATA" -l "$DATA/start.log" -w start
+  fi 9<&-
 }
 
 # Succeeds if the server is running. pg_ctl waits only one minute, but after a long base backup the server may replay
 # WAL for longer before it accepts connections.
 start_standby() { start_server || is_running; }
 
-# Prints nothing for a setting that this version lacks. keep_settings rejects an unreadable configuration.
-configured() { as_postgres "$BIN/postgres" ${DATA:+-D "$DATA"} -c "config_file=$config" -C "$1" 2>/dev/null || true; }
-
-# Prints the primary's system identifier and timeline. dbname=replication makes psql use the same .pgpass entry as a
-# standby (manual, 34.16).
-identify() { as_upstream IDENTIFY_SYSTEM | cut -d ' ' -f 1,2; }
-as_upstream() { as_postgres psql -w -XAtq -F ' ' -d "$timeouts $upstream dbname=replication replication=true" -c "$@"; }
-as_rewind() { [ -n "$REWIND" ] && as_postgres psql -w -XAtq -d "$timeouts $REWIND $address" -c "$@"; }
-cannot_connect() {
-  die "cannot connect to $primary as the REPLICATION user. Check its pg_hba.conf and the local .pgpass of $owner. Nothing was changed."
+# Starts the server, or ends the script with the error that the server logged.
+start_or_explain() { # NAME
+  local started error
+  started=$(($(date +%s) - 1))
+  ! start_standby || return 0
+  error=$(cd "$DATA" && as_postgres find -H "$(configured log_directory | grep . || echo log)" start.log ${debian_log:+"$debian_log"} -maxdepth 1 -type f \
+    -newermt "@$started" -exec tail -qn 20 {} + 2>/dev/null | grep -E 'FATAL|PANIC' | grep -v 'the database system is' | tail -n 1) || true
+  die "$1 failed to start${error:+: ${error#*:  }}. Check its log${systemd_unit:+ and the journal of $systemd_unit}."
 }
-primary_version() { as_upstream 'SHOW server_version_num' | sed 's/....$//' || cannot_connect; }
 
 read_control() { controlled=$(as_postgres env LC_ALL=C "$BIN/pg_controldata" -D "$DATA" 2>&1); }
 control() { sed -n "s/^$1: *//p" <<<"$controlled"; }
-
-# Prints the local timeline. Until its first checkpoint, a promoted server shows it only in the recovery end location.
-own_timeline() {
-  local checkpoint recovery
-  checkpoint=$(control "Latest checkpoint's TimeLineID") recovery=$(control "Min recovery ending loc's timeline")
-  echo $((checkpoint > recovery ? checkpoint : recovery))
-}
-
-primary_history() { as_upstream "TIMELINE_HISTORY $timeline" | sed '1s/^[^ ]* //'; }
-
-has_other_history() {
-  local own theirs
-  own=$(as_postgres cat "$DATA/pg_wal/$(printf %08X "$timeline").history" 2>/dev/null) || return
-  theirs=$(primary_history) || return 0 # if unknown, a base backup is the safe choice
-  [ "$own" != "$theirs" ]
-}
-
-# Checks whether an interrupted run already copied or rewound the data without starting the server. pg_rewind would run
-# crash recovery on that data as a primary.
-is_new_copy() { [ -e "$DATA/backup_label" ] && [ "$timeline" = "$(own_timeline)" ] && ! has_other_history; }
-
-# Checks whether this server diverged on a timeline with the same ID as the primary's. That happens if both were
-# promoted, or if it started without standby.signal. pg_rewind compares only the IDs and does nothing (pg_rewind.c,
-# main).
-has_timeline_id_conflict() {
-  [ "$timeline" = "$(own_timeline)" ] || return
-  ! is_standby || has_other_history # two primaries never share a timeline
-}
-
-# Prints the completed, unarchived WAL files from before the divergence. The new primary streamed them and never
-# archives them (walreceiver.c, XLogWalRcvClose). Both pg_rewind and a base backup remove them here.
-not_archived() {
-  local parent theirs own_parent own end file size diverged
-  diverged=$(lsn "$(cat "$saved_link/diverged-at" 2>/dev/null || echo $no_end)") # may precede the fork
-  size=$(control 'Bytes per WAL segment')
-  while read -r parent theirs _ <&3 && read -r own_parent own _ <&4 && [ "$parent" = "$own_parent" ]; do
-    end=$(lsn "$theirs")
-    [ "$end" -le "$(lsn "$own")" ] || end=$(lsn "$own")
-    [ "$end" -le "$diverged" ] || end=$diverged
-    for file in "$DATA/pg_wal/archive_status/$(printf %08X "$parent")"*.ready; do
-      file=$(basename "$file" .ready)
-      # The glob matched nothing, or a crash left an orphan status file (pgarch.c, pgarch_ArchiverCopyLoop).
-      is_there "$DATA/pg_wal/$file" || continue
-      case $file in
-        *.history) echo "$file" ;;
-        *) [ $(((16#${file:8:8} << 32) + (16#${file:16:8} + 1) * size)) -gt "$end" ] || echo "$file" ;;
-      esac
-    done
-    [ "$theirs" = "$own" ] || break
-  done 3<<<"${their_timelines%"$timeline $no_end"}" 4<<<"$own_timelines"
-}
-
-# Runs archive_command or restore_command as the server does: in the data directory (manual, 25.3.1).
-run_wal_command() { # COMMAND FILE PATH SECONDS
-  local rest=$1 command="" left=$4
-  [ -n "$rest" ] && [ "$left" -gt 0 ] || return
-  while [[ $rest == *%?* ]]; do
-    command+=${rest%%%*} rest=${rest#*%}
-    case $rest in
-      p*) command+=$3 ;;
-      f*) command+=$2 ;;
-      %*) command+=% ;;
-      *) command+=%${rest:0:1} ;;
-    esac
-    rest=${rest:1}
-  done
-  (cd "$DATA" && as_postgres timeout -k 5 "$left" sh -c "$command$rest") </dev/null 9<&-
-}
-
-# Archives the remaining WAL. Without it, earlier backups cannot be recovered past the failover.
-archive_rest() {
-  local file files archive_command archive_until=$((SECONDS + ARCHIVE_SECONDS)) aside=$home/not-archived-$system failed=0
-  [[ $(configured archive_mode) =~ ^(on|always)$ ]] || return 0
-  archive_command=$(configured archive_command)
-  [ -z "$(configured archive_library)" ] || archive_command= # a library needs a running server
-  read_control
-  mapfile -t files < <(not_archived)
-  for file in ${files[@]+"${files[@]}"}; do
-    if run_wal_command "$archive_command" "$file" "pg_wal/$file" $((archive_until - SECONDS)); then
-      as_postgres mv "$DATA/pg_wal/archive_status/$file".{ready,done}
-      continue
-    fi
-    as_postgres mkdir -p -m 700 "$aside"
-    if ! as_postgres cp --reflink=auto "$DATA/pg_wal/$file" "$aside/$file.new" || ! as_postgres mv "$aside/$file"{.new,}; then
-      as_postgres rm -f "$aside/$file.new"
-      die "cannot archive $DATA/pg_wal/$file or copy it to $aside. The server stays stopped. Free disk space, fix \
-archive_command, or discard the file by deleting its .ready file in pg_wal/archive_status."
-    fi
-    failed=$((failed + 1))
-  done
-  [ ${#files[@]} = "$failed" ] || say "archived $((${#files[@]} - failed)) remaining WAL files"
-  [ "$failed" = 0 ] || say "could not archive $failed WAL files. They are missing from the archive and were saved in $aside"
-  [ "$failed" != 0 ] || confirm_archive
-}
-
-# Records that this former primary has left no gap in the archive. Failover Dashboard reads the line from the output.
-confirm_archive() {
-  local file end
-  if is_standby || [ -z "$fork" ]; then return; fi
-  end=$(lsn "$(cat "$saved_link/diverged-at" 2>/dev/null || format_lsn "$fork")")
-  for file in "$DATA/pg_wal/$(printf %08X "$(own_timeline)")"*; do
-    file=${file##*/}
-    [[ $file =~ ^[0-9A-F]{24}$ ]] || continue
-    (((16#${file:8:8} << 32) + (16#${file:16:8} + 1) * segment_size <= end)) || break
-    [ -e "$DATA/pg_wal/archive_status/$file.done" ] || return 0 # a power failure can lose a .ready file
-  done
-  say "the WAL segments of timeline $(own_timeline) before $(format_lsn "$end") are archived" | as_postgres tee "$kept/.archived" >/dev/null
-}
-
 is_standby() { [[ $(control 'Database cluster state') =~ ^(in\ archive|shut\ down\ in)\ recovery$ ]]; }
+is_shut_down() { [[ $(control 'Database cluster state') == 'shut down'* ]]; }
 
 # Runs SQL from standard input in single-user mode, which has no clients, background workers or autovacuum.
 # wal_keep_size stops its checkpoints from recycling the WAL that pg_rewind needs.
@@ -310,32 +258,289 @@ single_user() { # DATABASE SECONDS [OPTION...]
     -c search_path=pg_catalog -c log_destination=stderr -c log_min_error_statement=panic "${@:3}" -- "$1" >/dev/null
 }
 
-# pg_rewind would do this itself, but cannot once the data directory is marked.
-finish_crash_recovery() {
-  local output
-  read_control
-  [[ $(control 'Database cluster state') != 'shut down'* ]] || return 0
-  if is_standby && [ -e "$DATA/standby.signal" ]; then # single-user mode rejects a standby
-    start_server || true
-    stop_server
-    as_postgres touch "$kept"
-    return 0
-  fi
-  output=$(single_user template1 0 </dev/null 2>&1) && return
-  say "crash recovery failed: $(tail -n 3 <<<"$output")"
+### Generated from src/main/rejoin/systemd.sh by assemble.sh
+# Keeps the server in its systemd unit, and protects it from logind.
+
+systemd_unit='' systemctl=''
+
+unit_property() { systemctl show -p "$2" "$1" 2>/dev/null | sed -n "s/^$2=//p" || true; }
+
+# A server that was started by hand is in the control group of sshd, cron or a session, whose main process it is not.
+running_unit() {
+  local pid unit
+  is_running && pid=$(postmaster_pid) || return
+  unit=$(sed -nE '/^(0:|[0-9]+:name=systemd):/s|.*/([^/]+)\.service$|\1|p' "/proc/$pid/cgroup" | head -n 1)
+  [ -n "$unit" ] && [ "$(unit_property "$unit" MainPID)" = "$pid" ] && echo "$unit"
+}
+
+remembered_unit() {
+  local unit
+  unit=$(cat "$state.unit" 2>/dev/null) && [ "$(unit_property "$unit" User)" = "$owner" ] && echo "$unit"
+}
+
+# Prints a loaded unit that runs PostgreSQL on this data directory.
+matching_unit() {
+  local unit path
+  while read -r unit path; do
+    if [[ $path -ef $DATA || $path -ef $config ]]; then echo "${unit%.service}"; return; fi
+  done < <(systemctl show --all -p Id -p ExecStart -p Environment '*.service' 2>/dev/null | awk -v RS= -F '[ \n="]+' '
+    /path=[^ ]*\/(postgres|postmaster|pg_ctl) / {
+      for (i = 1; i < NF; i++) if ($i == "Id") unit = $(i + 1)
+      for (i = 1; i <= NF; i++) if ($i ~ /^\//) print unit, $i
+    }')
   return 1
 }
 
-# A half-rewound data directory looks like a cleanly stopped primary. PG_VERSION therefore carries the marker: pg_rewind
-# never overwrites that file (filemap.c, decide_file_action), and PostgreSQL does not start with a wrong version.
-write_version() {
-  [ -e "$DATA/PG_VERSION" ] || as_postgres install -m 600 /dev/null "$DATA/PG_VERSION" || return
-  as_postgres cp -p "$DATA/PG_VERSION"{,.new} && as_postgres tee "$DATA/PG_VERSION.new" <<<"$1" >/dev/null &&
-    sync "$DATA/PG_VERSION.new" && as_postgres mv "$DATA/PG_VERSION"{.new,} && sync "$DATA"
+packaged_unit() {
+  local unit=postgresql@$version-$debian_name
+  if [ -n "$debian_name" ]; then
+    if [ -z "${PG_CLUSTER_CONF_ROOT-}" ] && [ "$(unit_property "$unit" LoadState)" = loaded ]; then echo "$unit"; fi
+    return
+  fi
+  for unit in "postgresql-$version" postgresql; do
+    if [ "$(unit_property "$unit" Environment | sed -nE 's/(^|.* )"?PGDATA=([^" ]*).*/\2/p')" -ef "$DATA" ]; then echo "$unit"; return; fi
+  done
 }
-is_half_rewound() { grep -qs "^$rewind_marker" "$DATA/PG_VERSION"; }
 
+find_unit() { [ -n "$START" ] || running_unit || grep . <<<"${UNIT%.service}" || remembered_unit || matching_unit || packaged_unit; }
+
+# sudo -l also lists commands that would ask for a password, so this runs a harmless command of the same rule.
+sudo_is_proved() { [ -n "$(sudo -n systemctl is-active "$systemd_unit" 2>/dev/null || true)" ]; }
+sudo_is_listed() { { sudo -n -l systemctl start "$systemd_unit" && sudo -n -l systemctl stop "$systemd_unit"; } >/dev/null 2>&1; }
+is_unit_active() { [[ $(systemctl is-active "$systemd_unit" 2>/dev/null || true) =~ ^(active|activating|reloading|deactivating)$ ]]; }
+
+# Selects systemctl for starts and stops. Fails if there is a unit that this user cannot control.
+use_systemd() {
+  local without_effect=stop
+  [ -n "$systemd_unit" ] || return 0
+  grep -qsxF "$systemd_unit" "$state.unit" || write_file "$state.unit" "$systemd_unit"
+  if [ "$user_id" = 0 ]; then systemctl=systemctl; return; fi
+  if ! sudo_is_proved; then # older rules allow only start and stop
+    if is_running && is_unit_active; then without_effect=start; fi
+    sudo_is_listed && sudo -n systemctl "$without_effect" "$systemd_unit" >/dev/null 2>&1 || return
+  fi
+  systemctl='sudo -n systemctl'
+}
+
+sudo_error() { echo "$owner may not run 'sudo systemctl start $systemd_unit' without a password"; }
+
+# When the last session of an ordinary user ends, logind removes that user's shared memory, and the server then rejects
+# all connections (manual, "systemd RemoveIPC").
+logout_removes_shared_memory() {
+  local last_system_id
+  last_system_id=$(awk '$1 == "SYS_UID_MAX" { print $2 }' /etc/login.defs 2>/dev/null) || true
+  [[ -n ${XDG_SESSION_ID-} && ! -e /var/lib/systemd/linger/$(id -un) ]] && ((user_id > 999 || user_id > ${last_system_id:-999})) &&
+    [ "$(busctl get-property org.freedesktop.login1 /org/freedesktop/login1 org.freedesktop.login1.Manager RemoveIPC 2>&1)" != 'b false' ]
+}
+
+# Only root can remove the cause. Until then, one idle process keeps the session from ending.
+protect_shared_memory() {
+  logout_removes_shared_memory || return 0
+  # shellcheck disable=SC2016 # the inner shell expands it
+  setsid flock -n "${XDG_RUNTIME_DIR:-$HOME}/.failover-session.lock" sh -c 'until [ -e "$1" ]; do sleep 60; done' \
+    failover-keeps-session "/var/lib/systemd/linger/$(id -un)" </dev/null >/dev/null 2>&1 9<&- &
+  disown
+}
+
+### Generated from src/main/rejoin/configuration.sh by assemble.sh
+# Reads the server's configuration, and edits postgresql.auto.conf.
+
+keep_all_wal="wal_keep_size = '1000TB'"
+
+# Prints nothing for a setting that this version lacks. why_unready rejects an unreadable configuration.
+configured() { as_postgres "$BIN/postgres" ${DATA:+-D "$DATA"} -c "config_file=$config" -C "$1" 2>/dev/null || true; }
+
+is_fence() { [[ $1 == *'failover-dashboard: nobody'* ]]; }
+
+edit_settings() { # FILTER [ARGUMENT...]
+  local file=$DATA/postgresql.auto.conf before='' after
+  [ ! -e "$file" ] || before=$(as_postgres cat "$file") || return
+  after=$("$@" <<<"$before") || return
+  [ "$after" = "$before" ] || write_file "$file" "$after"
+}
+
+append_line() { cat && printf '%s\n' "$1"; }
+without_lines() { grep -vxF -e "$1" || [ $? = 1 ]; }
+
+# The line is recorded first, so that the next run removes it if this one is killed.
+add_temporary_setting() { write_file "$state.temporary" "$1" && edit_settings append_line "$1"; }
+
+remove_temporary_settings() {
+  local lines
+  lines=$(echo "$keep_all_wal"; cat "$state.temporary" 2>/dev/null || true)
+  if grep -qsxF -e "$lines" "$DATA/postgresql.auto.conf"; then
+    edit_settings without_lines "$lines" || return
+    signal_server HUP || true
+  fi
+  remove "$state.temporary"
+}
+
+# Filter that removes the fence and sets the upstream. The fence stores the old values in synchronous_standby_names.
+standby_settings() {
+  local lines fence names='' commit='' conninfo=$upstream
+  local drop='default_transaction_read_only|primary_conninfo|primary_slot_name|recovery_target[a-z_]*'
+  lines=$(cat)
+  fence=$(sed -n "s/^synchronous_standby_names = '\"failover-dashboard: nobody, \(.*\)\"'$/, \1/p" <<<"$lines")
+  if [ -n "$fence" ]; then
+    drop+='|synchronous_standby_names'
+    [[ $fence != *", instead of "* ]] || names=${fence#*, instead of }
+    commit=$(sed -n 's/^, [^,]*, synchronous_commit was \([a-z_]*\).*/\1/p' <<<"$fence")
+    [ -z "$commit" ] || drop+='|synchronous_commit'
+  fi
+  sed -E "/^($drop) *=/d; /^$keep_all_wal$/d" <<<"$lines"
+  [ -z "$names" ] || printf "synchronous_standby_names = '%s'\n" "${names//\"\"/\"}"
+  case $commit in '' | unset) ;; *) setting synchronous_commit "$commit" ;; esac
+  [[ $REPLICATION == *dbname* ]] || conninfo+=' dbname=postgres' # needed only for slot synchronization
+  setting primary_conninfo "$conninfo"
+  setting primary_slot_name "$SLOT"
+}
+
+# Clears recovery targets left by a point-in-time recovery. With them, a standby would end recovery and accept writes,
+# or fail to start (manual, 20.5.6).
+clear_recovery_targets() {
+  local target
+  for target in "" _lsn _name _time _xid; do
+    [ -z "$(configured "recovery_target$target")" ] || add_setting "recovery_target$target" ""
+  done
+  [ "$(configured recovery_target_timeline)" = latest ] || add_setting recovery_target_timeline latest
+}
+
+add_setting() { edit_settings append_line "$(setting "$@")"; }
+
+configure_standby() {
+  local file
+  # First, because a server without the fence must never start as a primary.
+  [ -e "$DATA/standby.signal" ] || { as_postgres touch "$DATA/standby.signal" && sync "$DATA"; }
+  edit_settings standby_settings
+  clear_recovery_targets
+  # pg_rewind also copies the primary's .ready files. After a promotion this server would archive that WAL again, and an
+  # archive_command that refuses to overwrite would fail forever (manual, 25.3.1).
+  [ "$(configured archive_mode)" = always ] || for file in "$DATA"/pg_wal/archive_status/*.ready; do
+    ! is_there "$file" || as_postgres mv "$file" "${file%.ready}.done"
+  done
+}
+
+# Earlier versions saved the configuration in $state, and let pg_rewind overwrite it. This completes such a run.
+restore_saved_configuration() {
+  local file
+  is_there "$state/postgresql.auto.conf" || return 0
+  while IFS= read -r file; do
+    remove "${DATA:?}/$file"
+    is_there "$state/$file" || continue
+    as_postgres mkdir -p "$(dirname "$DATA/$file")"
+    as_postgres cp -aT "$state/$file" "$DATA/$file"
+    if [ ! -L "$DATA/$file" ] && grep -qs 'PRIVATE KEY' "$DATA/$file"; then as_postgres chmod 600 "$DATA/$file"; fi
+  done < <({ cat "$state/.own" 2>/dev/null || ls "$state"; } | grep .; echo postgresql.auto.conf)
+  remove "$state/postgresql.auto.conf"
+}
+
+### Generated from src/main/rejoin/source.sh by assemble.sh
+# Queries the source, which is the server to follow.
+
+# Without these, a primary that fails during the rejoin would block it, and every retry, for hours.
+timeouts='connect_timeout=10 keepalives_idle=5 keepalives_interval=5 keepalives_count=3 tcp_user_timeout=20000'
+
+set_source() { # HOST PORT APPLICATION_NAME
+  primary=$1:$2
+  address="host=$(quoted "$1") port=$(quoted "$2")"
+  upstream="$REPLICATION $address"
+  [[ $REPLICATION == *application_name* ]] || upstream+=" application_name=$(quoted "$3")"
+}
+
+# dbname=replication makes psql use the same .pgpass entry as a standby (manual, 34.16).
+as_upstream() {
+  as_postgres env PGOPTIONS='-c default_transaction_read_only=off' \
+    psql -w -XAtq -F ' ' -v ON_ERROR_STOP=1 -d "$timeouts $upstream dbname=replication replication=true" -c "$@"
+}
+
+# With the default search_path, a user's function could run in place of a built-in one.
+as_rewind() {
+  [ -n "$REWIND" ] && as_postgres timeout --foreground 120 \
+    psql -w -XAtq -v ON_ERROR_STOP=1 -d "$timeouts $REWIND $address" -c 'set search_path = pg_catalog, pg_temp' -c "$@"
+}
+
+identify() { as_upstream IDENTIFY_SYSTEM; }
+connection_error() { echo "cannot connect to $primary as the REPLICATION user. Check its pg_hba.conf and the local .pgpass of $owner"; }
+primary_version() { as_upstream 'SHOW server_version_num' | sed 's/....$//' || fail "$(connection_error)."; }
+primary_history() { as_upstream "TIMELINE_HISTORY $timeline" | sed '1s/^[^ ]* //'; }
+
+# Prints t or f, or nothing if that is unknown.
+source_has_wal() { as_rewind "select (pg_stat_file('pg_wal/$1', true)).size is not null" 2>/dev/null || true; }
+
+# Prints "LINK|LOCATION" for each tablespace.
+source_tablespaces() {
+  as_rewind "select 'pg_tblspc/' || oid, pg_tablespace_location(oid) from pg_tablespace where pg_tablespace_location(oid) like '/%'" 2>/dev/null || true
+}
+
+# Prints the primary's WAL directory if this host has the same one. Only a superuser can read that link.
+wal_directory_of_primary() {
+  local directory
+  directory=$(as_rewind "begin; create temp table link (target text); copy link from program 'readlink pg_wal'" \
+    -c 'table link' -c rollback 2>/dev/null) || true
+  [[ $directory != /* || ! -d $directory ]] || echo "$directory"
+}
+
+# Opens the files that pg_rewind may read, and prints "SIZE|PATH" for the large ones. The periodic check skips empty
+# files, because a named pipe looks like one and would block the session.
+list_source_files() {
+  as_rewind "with recursive files (path, size, isdir, depth) as (
+      select '.', 0::bigint, true, 0
+      union all
+      select path || '/' || name, s.size, s.isdir, depth + 1
+      from (select * from files where isdir ${periodic:+and depth < 2} offset 0) f,
+        pg_ls_dir(path, true, false) name, pg_stat_file(path || '/' || name, true) s)
+    select size, substr(path, 3) from files
+    where case when not isdir and path !~ '/pgsql_tmp' ${periodic:+and size > 0}
+      then size + length(pg_read_binary_file(path, 0, 0, true)) >= 1048576 end"
+}
+
+# Until its first checkpoint, a promoted server reports its previous timeline and pg_rewind does nothing. Without the
+# privilege to run CHECKPOINT, this waits for the next one, which can take minutes.
+await_checkpoint() {
+  local i reported
+  for ((i = 0; i < 300; i++)); do
+    reported=$(as_rewind 'select timeline_id from pg_control_checkpoint()') || return
+    [ "$reported" != "$timeline" ] || return 0
+    [ "$i" = 0 ] || { sleep 1 && continue; }
+    # The slot keeps this additional checkpoint from removing WAL that another node needs.
+    # shellcheck disable=SC2016 # the shell that psql starts expands it
+    SOURCE="$timeouts $REWIND $address" as_upstream "CREATE_REPLICATION_SLOT rejoin_$$ TEMPORARY PHYSICAL RESERVE_WAL" \
+      -c '\! psql -w -Xq -d "$SOURCE" -c checkpoint' >/dev/null || true
+  done
+  return 1
+}
+
+# Makes the primary retain WAL during the rewind or base backup and its replay. By default, a new slot retains no WAL
+# until a standby streams from it (manual, 9.27.6 and 55.4).
+reserve_wal() {
+  local state
+  state=$(as_upstream "READ_REPLICATION_SLOT \"$SLOT\"" 2>/dev/null || true) # from version 15 on
+  [ "$state" != 'physical  ' ] || as_upstream "DROP_REPLICATION_SLOT \"$SLOT\"" || true
+  as_upstream "CREATE_REPLICATION_SLOT \"$SLOT\" PHYSICAL RESERVE_WAL" >/dev/null 2>&1 || true # it may already exist
+  if ! as_postgres "$BIN/pg_receivewal" -d "$upstream" --slot="$SLOT" --create-slot --if-not-exists; then
+    say "cannot create slot $SLOT on $primary. The standby will stream without a slot."
+    SLOT=
+  fi
+}
+
+### Generated from src/main/rejoin/wal.sh by assemble.sh
+# Reads the timelines and the WAL of both servers, and finds where they differ.
+
+no_end=7FFFFFFF/FFFFFFFF # the end of a current timeline
+record_header=24         # bytes, including the checksum of the whole record (xlogrecord.h)
+fork=''
+
+# An LSN as a number.
+lsn() { [[ $1 =~ ^[0-9A-F]+/[0-9A-F]+$ ]] && echo $((16#${1%/*} << 32 | 16#${1#*/})); }
 format_lsn() { printf '%X/%X' $(($1 >> 32)) $(($1 & 0xFFFFFFFF)); }
+checkpoint_lsn() { lsn "$(control 'Latest checkpoint location')"; }
+
+# Prints the local timeline. Until its first checkpoint, a promoted server shows it only in the recovery end location.
+own_timeline() {
+  local checkpoint recovery
+  checkpoint=$(control "Latest checkpoint's TimeLineID") recovery=$(control "Min recovery ending loc's timeline")
+  echo $((checkpoint > recovery ? checkpoint : recovery))
+}
 
 # Reads both timeline histories as lines of "TIMELINE END". Sets fork to the LSN at which they part, if they do.
 find_fork() {
@@ -369,95 +574,686 @@ has_segment() { # TIMELINES SEGMENT
   { [ "$(od -An -t u8 -j 8 -N 8 "$DATA/pg_wal/$(wal_name "$1" "$2")")" -eq $(($2 * segment_size)) ]; } 2>/dev/null
 }
 
-restore_segment() { run_wal_command "$(configured restore_command)" "$1" "$2" "$ARCHIVE_SECONDS" >/dev/null 2>&1 && [ -s "$2" ]; }
+last_segment() {
+  local last=$(($(checkpoint_lsn) / segment_size))
+  while has_segment "$own_timelines" $((last + 1)); do last=$((last + 1)); done
+  echo "$last"
+}
+
+# Prints a position within the last local WAL record. A standby may have acknowledged more than it has replayed.
+wal_end() {
+  local last record replayed=0/0
+  [ -e "$DATA/backup_label" ] || replayed=$(control 'Minimum recovery ending location') # a copy has yet to reach it
+  last=$(last_segment)
+  record=$({ as_postgres env LC_ALL=C "$BIN/pg_waldump" "$DATA/pg_wal/$(wal_name "$own_timelines" "$last")" 2>/dev/null || true; } |
+    grep -a '^rmgr: ' | tail -n 1 | sed -E 's/, prev .*//; s/.* lsn: //') || true
+  printf '%s\n' $((last * segment_size + 1)) $(($(lsn "${record:-0/0}") + record_header)) $(($(checkpoint_lsn) + record_header)) \
+    "$(lsn "$replayed")" | sort -n | tail -n 1
+}
+
+# Checks for WAL that wal_end does not cover: that of a timeline which the standby has not begun to replay.
+has_later_timeline() {
+  local files=("$DATA"/pg_wal/0???????????????????????) name
+  name=${files[-1]##*/}
+  [[ $name =~ ^[0-9A-F]{24}$ ]] && ((16#${name:0:8} > $(own_timeline)))
+}
+
+# Copies the start of a segment from the source, or else from the archive, to $scratch/source-wal.
+fetch_segment() { # SEGMENT BYTES
+  local name file output directory=$scratch/received
+  name=$(wal_name "$their_timelines" "$1")
+  remove "$directory" "$scratch/source-wal"
+  as_postgres mkdir "$directory"
+  # pg_receivewal starts after the last file in its directory. Without a slot, it never acknowledges a commit.
+  as_postgres truncate -s "$segment_size" "$directory/$(wal_name "$((16#${name:0:8})) $no_end" $(($1 - 1)))"
+  if output=$(as_postgres env LC_ALL=C timeout --foreground 600 "$BIN/pg_receivewal" -w -d "$timeouts $upstream application_name=rejoin.sh" \
+    -D "$directory" --no-loop --no-sync --endpos="$(format_lsn $(($1 * segment_size + $2 - 1)))" 2>&1); then
+    for file in "$directory/$name"{,.partial}; do
+      if [ -e "$file" ]; then as_postgres ln "$file" "$scratch/source-wal"; return; fi
+    done
+  fi
+  # The source names a segment that it has removed. Any other error may be temporary, and must not cause a full copy.
+  if [[ -z $rebuild && $output != *'termination of replication stream'*"$name"* && $(source_has_wal "$name") != f ]]; then
+    fail "cannot copy the WAL file $name from $primary to $scratch: $(head -n 1 <<<"$output")."
+  fi
+  restore_segment "$name" "$scratch/source-wal"
+}
+
+# Timelines do not prove a common history, because a server can be restarted from an older snapshot. This compares the
+# WAL backwards from END, and sets diverged to the first difference, or to END. It fails unless it found equal WAL.
+compare_wal() { # END
+  local segment bytes offset own
+  diverged=$1
+  [ "$1" != "${proved_end-}" ] || return 0
+  local compared=0
+  for ((segment = (diverged - 1) / segment_size; segment > 0 && compared < 65536; segment--)); do
+    bytes=$((diverged - segment * segment_size))
+    [ "$bytes" -le "$segment_size" ] || bytes=$segment_size
+    own=$DATA/pg_wal/$(wal_name "$own_timelines" "$segment")
+    if ! has_segment "$own_timelines" "$segment"; then
+      remove "$scratch/own-wal"
+      restore_segment "${own##*/}" "$scratch/own-wal" || break
+      own=$scratch/own-wal
+    fi
+    fetch_segment "$segment" "$bytes" || break
+    if cmp -s -n "$bytes" "$scratch/source-wal" "$own"; then
+      compared=$((compared + bytes))
+      continue
+    fi
+    read -r offset _ < <(cmp -l -n "$bytes" "$scratch/source-wal" "$own" 2>/dev/null) || offset=1
+    compared=$((offset - 1)) diverged=$((segment * segment_size + offset - 1))
+  done
+  [ "$compared" -gt 40 ] || return # the header of a segment is the same in every history
+  [ "$diverged" != "$1" ] || proved_end=$1
+}
+
+# Checks that the WAL needed for recovery exists locally or on the primary. pg_rewind succeeds without it: it deletes
+# most files that the primary has removed (parsexlog.c, findLastCheckpoint), and does nothing on a standby that is
+# merely too far behind.
+finds_wal() {
+  local start segment file needed=''
+  [ -z "$(configured restore_command)" ] || return 0
+  read_control
+  start=$(as_postgres sed -n 's/^START WAL LOCATION: \([^ ]*\).*/\1/p' "$DATA/backup_label" 2>/dev/null || true)
+  start=$(lsn "${start:-$(control "Latest checkpoint's REDO location")}")
+  for ((segment = start / segment_size; ; segment++)); do
+    file=$(wal_name "$their_timelines" "$segment")
+    has_segment "$their_timelines" "$segment" || break
+    needed=$file
+  done
+  [ "${needed:0:8}" = "${file:0:8}" ] || needed=$file # the timeline changed, or there is no local WAL
+  [ "$(source_has_wal "$needed")" != f ]
+}
+
+### Generated from src/main/rejoin/files.sh by assemble.sh
+# Separates the database files, which a rejoin replaces, from the node's own files, which it never touches.
+# A "place" is a directory with database files: the data directory, the WAL directory or a tablespace.
+
+data_names='base|global|pg_(commit_ts|dynshmem|logical|multixact|notify|replslot|serial|snapshots|stat|subtrans|tblspc|twophase|xact)'
+data_names+='|(backup_label|tablespace_map)(\.old)?|backup_manifest|recovery\.signal|postmaster\.pid|\.restored-by-rejoin'
+data_names+=${EXTENSION_DATA:+|$EXTENSION_DATA}
+wal_names='[0-9A-F]{24}(\.partial|\.[0-9A-F]{8}\.backup)?|[0-9A-F]{8}\.history|archive_status|summaries|RECOVERY(XLOG|HISTORY)|xlogtemp\.[0-9]+'
+rewind_marker=0-interrupted-pg_rewind-of-
+declare -A places=() # by the path that leads to each from the data directory: ".", "pg_wal" or "pg_tblspc/OID"
+
+names_in() { # LINK
+  case $1 in
+    .) echo "$data_names$([ -n "${places[pg_wal]-}" ] || echo '|pg_wal')" ;;
+    pg_wal) echo "$wal_names" ;;
+    *) echo "PG_($version|$old_version)_[0-9]+" ;;
+  esac
+}
+
+# Runs find on the top-level database files of a place, or of its staging directory.
+database_entries() { # LINK DIRECTORY [EXPRESSION...]
+  as_postgres env LC_ALL=C find "$2" -mindepth 1 -maxdepth 1 -regextype posix-extended -regex ".*/($(names_in "$1"))" "${@:3}"
+}
+
+# Runs find on everything below them, with relative paths. The periodic check does not enter the databases.
+database_tree() { # LINK EXPRESSION...
+  (cd "${places[$1]}" && as_postgres env LC_ALL=C find . -xdev -mindepth 1 ${periodic:+-maxdepth 2} -regextype posix-extended \
+    ! -regex "\./($(names_in "$1"))(/.*)?" -prune -o \( "${@:2}" \))
+}
+
+# Checks for a data directory without database files, or with an interrupted base backup: pg_control is copied last.
+# Only a requested rebuild fills it, because an unmounted volume looks the same.
+is_new_host() {
+  [ -n "$rebuild" ] && [ ! -e "$DATA/global/pg_control" ] || return
+  grep -qsx 'LABEL: rejoin.sh' "$DATA/backup_label" && return
+  ! compgen -G "$DATA/*/PG_VERSION" >/dev/null && ! compgen -G "$DATA/pg_wal/0*" >/dev/null &&
+    [ -z "$(find "$DATA" -mindepth 1 -maxdepth 1 -regextype posix-extended -regex ".*/($data_names)" 2>&1)" ]
+}
+
+data_version() { sed "s/^$rewind_marker//" "$DATA/PG_VERSION" 2>/dev/null || true; }
+
+# A half-replaced data directory can look like a cleanly stopped primary. PG_VERSION therefore carries a marker:
+# PostgreSQL does not start with a wrong version.
+mark_unusable() { is_marked || write_file "$DATA/PG_VERSION" "$rewind_marker$version"; }
+mark_usable() { write_file "$DATA/PG_VERSION" "$version"; }
+is_marked() { grep -qs "^$rewind_marker" "$DATA/PG_VERSION"; }
+
+# Finds the local places, and those that the source has in addition.
+find_places() {
+  local link location
+  old_version=$(data_version | tr -cd 0-9)
+  places=([.]=$DATA) reused_location=''
+  if is_there "$DATA/pg_wal"; then
+    location=$DATA/pg_wal
+  else
+    location=${WAL_DIRECTORY:-$(readlink "$state.wal" || wal_directory_of_primary)}
+  fi
+  places[pg_wal]=$(readlink -m "${location:-$DATA/pg_wal}")
+  tablespaces=$(source_tablespaces)
+  while IFS='|' read -r link location; do
+    [ -z "$link" ] || is_relocated "$link" || places[$link]=$(readlink -m "$location")
+  done <<<"$tablespaces"
+  for link in "$DATA"/pg_tblspc/*; do
+    [ -L "$link" ] || continue
+    location=$(readlink -m "$link") link=${link#"$DATA"/}
+    if is_location_reused "$link" "$location"; then reused_location=$location; else places[$link]=$location; fi
+  done
+}
+
+# Checks whether the source has dropped this tablespace and created another in the same directory.
+is_location_reused() { [[ -z ${places[$1]-} && $(printf '\n%s\n.' "${places[@]}") == *$'\n'"$2"$'\n'* ]]; }
+
+is_relocated() { # LINK
+  case $1 in
+    .) false ;;
+    pg_wal) [[ $COPY_OPTIONS == *--waldir* ]] ;;
+    *) [[ $COPY_OPTIONS =~ (^| )(-T|--tablespace-mapping) ]] ;;
+  esac
+}
+
+# Remembered outside the data directory, for a rebuild after that is lost.
+remember_wal_directory() {
+  if [ -L "$DATA/pg_wal" ]; then
+    as_postgres ln -sfn "$(readlink -m "$DATA/pg_wal")" "$state.wal"
+  elif [ -d "$DATA/pg_wal" ]; then
+    remove "$state.wal"
+  fi
+}
+
+existing_parent() { if [ -e "$1" ]; then echo "$1"; else existing_parent "$(dirname "$1")"; fi; }
+
+is_linked() { # PLACE
+  local link
+  for link in "$DATA" "$DATA/pg_wal" "$DATA"/pg_tblspc/*; do [ ! "$link" -ef "$1" ] || return 0; done
+  return 1
+}
+
+# Prints a link, mount point or foreign directory that would be lost with the database files, or stop their replacement.
+fixed_entry() { # LINK
+  database_tree "$1" -type l ! -name pgsql_tmp ! -path './pg_tblspc/*' -printf '%P is a symbolic link\n' -o \
+    -type d ! \( -writable -readable -executable \) -printf "%P is not writable for $owner\n" -prune
+  findmnt -ln -o TARGET | PLACE=${places[$1]}/ awk 'index($0, ENVIRON["PLACE"]) == 1 { print substr($0, length(ENVIRON["PLACE"]) + 1) }' |
+    sed -nE "/^($(names_in "$1"))(\/|$)/s/$/ is a mount point/p"
+}
+
+# Prints why the database files cannot be replaced, or nothing if they can.
+why_not_replaceable() {
+  local link place entry occupied=''
+  for link in "${!places[@]}"; do
+    place=${places[$link]}
+    if [[ -L $DATA/$link && ! -d $place ]]; then
+      echo "$place does not exist. Mount or create it"
+    elif ! as_postgres test -w "$(existing_parent "$place")"; then
+      echo "$owner cannot write to $place. Create it for that user"
+    elif [ ! -d "$place" ]; then
+      continue
+    elif entry=$(fixed_entry "$link" | sed -n 1p); [ -n "$entry" ]; then
+      echo "$place/$entry, so the database files cannot be replaced. Make it an ordinary file or directory of $owner, or move it"
+    else
+      # Without a link, nothing shows that the files are this server's.
+      is_linked "$place" || [ -z "$(database_entries "$link" "$place")" ] || occupied+=" $place"
+      continue
+    fi
+    return
+  done
+  [ -z "$occupied" ] || echo "the copy needs these directories, which are not empty:$occupied. Empty them, and rebuild again"
+}
+
+# Prints which disk is too small. MEASURE prints the kilobytes that a place needs.
+missing_space() { # DESCRIPTION MEASURE
+  local link place disk free
+  local -A needed=() examples=() # by disk: several places may share one
+  for link in "${!places[@]}"; do
+    place=$(existing_parent "${places[$link]}")
+    disk=$(stat -c %d "$place")
+    examples[$disk]=${examples[$disk]:-$place}
+    # Leftovers of an earlier run are deleted first.
+    needed[$disk]=$((${needed[$disk]:-0} + $("$2" "$link") - $(kilobytes "${places[$link]}"{,/}.rejoin-{new,gone})))
+  done
+  for disk in "${!needed[@]}"; do
+    free=$(($(df -k --output=avail "${examples[$disk]}" | tail -n 1)))
+    [ "${needed[$disk]}" -gt "$free" ] || continue
+    echo "$1 in ${examples[$disk]} needs $((needed[$disk] >> 10)) MB, but only $((free >> 10)) MB are free"
+    return
+  done
+}
+
+# WAL is not counted, because it accumulates while archiving fails.
+copy_kilobytes() { # LINK
+  { [[ $1 == pg_wal || ! -d ${places[$1]} ]] || database_tree "$1" -printf '%k\n'; } | awk '{ sum += $1 } END { printf "%.0f", sum }'
+}
+
+# pg_rewind adds what the files in source_files have grown by, before it deletes anything.
+rewind_kilobytes() { # LINK
+  {
+    [ ! -d "${places[$1]}" ] || database_tree "$1" -type f -size +1000k -printf '-%s|%P\n'
+    if [ "$1" = . ]; then sed -E '/[|]pg_(wal|tblspc)\//d'; else sed -n "s,|$1/,|,p"; fi <<<"$source_files"
+  } | awk -F '|' '{ growth[$2] += $1 } END { for (file in growth) if (growth[file] > 0) sum += growth[file]; printf "%.0f", sum / 1024 }'
+}
+
+### Generated from src/main/rejoin/facts.sh by assemble.sh
+# Examines both servers without changing them. choose_action describes the facts.
+
+periodic='' # set by the host check, which must stay cheap on a large database
+
+examine_source() {
+  local reply position read_only names
+  system='' timeline='' fact[source]=unreachable
+  reply=$(as_upstream IDENTIFY_SYSTEM -c 'SHOW transaction_read_only' -c 'SHOW synchronous_standby_names') || return 0
+  { read -r system timeline position _; read -r read_only; read -r names || true; } <<<"$reply"
+  source_position=$(lsn "$position")
+  fact[source]=primary
+  if [ "$read_only" = on ]; then fact[source]=standby; elif is_fence "$names"; then fact[source]=fenced; fi
+}
+
+set_data() { fact[data]=$1 fact[data_detail]=${2:+$DATA $2}; }
+
+examine_data() {
+  local own
+  own=$(data_version)
+  as_postgres "$BIN/pg_controldata" -V >/dev/null || fail "cannot run the programs in $BIN. Set BIN in $settings."
+  if is_marked && [ -e "$state/.install" ]; then
+    set_data installing
+  elif is_new_host; then
+    set_data empty 'is empty'
+  elif [[ $own =~ ^[0-9]+$ && $own != "$version" ]]; then
+    set_data damaged "belongs to PostgreSQL $own"
+    [[ $own -lt $version && -e $DATA/standby.signal ]] || set_data foreign "belongs to PostgreSQL $own, but $primary runs $version"
+  elif [ "$own" != "$version" ] || ! read_control || [[ $controlled == *'CRC checksum does not match'* ]]; then
+    set_data damaged 'is damaged'
+  elif own=$(control 'Database system identifier') && [ "$own" != "${system:-$own}" ]; then
+    set_data empty 'holds a newly initialized database cluster'
+    # Objects that initdb creates have numbers below 16384 (transam.h, FirstNormalObjectId).
+    [ -z "$(find -H "$DATA"/{base,pg_tblspc} -printf '%f\n' | awk '$0 + 0 >= 16384')" ] ||
+      set_data foreign "has system identifier '$own', but $primary has '$system'"
+  elif [ ! -e "$config" ] || [ ! -d "$DATA/pg_wal" ]; then
+    set_data damaged 'is incomplete'
+  elif is_unfinished_restore; then
+    set_data restoring 'holds an unfinished restore'
+  else
+    set_data usable
+  fi
+  if [[ ${fact[data]} =~ ^(usable|damaged|restoring)$ ]] && is_marked; then set_data broken 'is unusable after an interrupted pg_rewind or copy'; fi
+}
+
+# The control file of a copy shows the state of its source until the first start.
+is_unstarted_copy() { [[ -e $DATA/backup_label && -e $DATA/standby.signal ]]; }
+
+examine_role() {
+  fact[role]=standby fact[writable]='' fact[later_timeline]=''
+  case ${fact[data]} in
+    damaged) [ -e "$DATA/standby.signal" ] || fact[role]=primary ;;
+    usable)
+      is_standby || is_unstarted_copy || fact[role]=primary
+      if ((${timeline:-0} > $(own_timeline))); then fact[later_timeline]=source; fi
+      if [ -n "$timeline" ] && ((timeline < $(own_timeline))); then fact[later_timeline]=target; fi
+      ;;
+  esac
+  if [ "${fact[role]}" = primary ] && is_running && ! is_fence "$(configured synchronous_standby_names)"; then fact[writable]=yes; fi
+}
+
+# Prints why no action can succeed, or nothing.
+why_unready() {
+  local error wanted
+  if [ "$owner" = root ]; then
+    echo "$DATA must belong to the user that runs PostgreSQL"
+  elif ! as_postgres test -w "$home"; then
+    echo "$owner cannot write to its home directory '$home'"
+  elif [ -n "$rebuild" ] && wanted=$(primary_version) && [[ $("$BIN/postgres" -V) != *") $wanted"[!0-9]* ]]; then
+    echo "$primary runs PostgreSQL $wanted, but $BIN has another version. Install it, and set BIN or CLUSTER in $settings"
+  elif [[ $SAVE_DIRECTORY/ == "$DATA"/* ]]; then
+    echo "SAVE_DIRECTORY in $settings must be outside the data directory"
+  elif [ -e "$config" ] && ! error=$(as_postgres "$BIN/postgres" -D "$DATA" -c "config_file=$config" -C port 2>&1); then
+    error=${error%%$'\n'*}
+    echo "PostgreSQL cannot read $config: ${error#*:  }"
+  elif [ "${fact[source]}" = primary ]; then
+    why_stray_timeline "$timeline" "$(lsn $no_end)"
+  fi
+}
+
+examine_servers() {
+  examine_source
+  examine_data
+  examine_role
+  if [ "${fact[source]}" = unreachable ]; then fact[obstacle]=$(connection_error); else fact[obstacle]=$(why_unready); fi
+}
+
+set_conflict() { fact[history]=conflict fact[history_detail]=$1; }
+set_early_divergence() { set_conflict "$DATA diverged at $(format_lsn "$diverged") without a timeline fork, which pg_rewind cannot detect"; }
+set_not_comparable() { set_conflict 'one of the servers lacks WAL from before the timeline fork, so their histories cannot be compared'; }
+
+# Two servers share a timeline ID if both were promoted, or if one started without standby.signal. pg_rewind compares
+# only the IDs and does nothing (pg_rewind.c, main).
+set_timeline_conflict() { set_conflict "$DATA and $primary have different histories for timeline $timeline, which pg_rewind cannot detect"; }
+
+shutdown_position() { control 'Database cluster state' && control 'Latest checkpoint location' && control 'Time of latest checkpoint'; }
+was_stopped_for_switchover() { [ "$(cat "$state.stopped" 2>/dev/null)" = "$(shutdown_position)" ]; }
+
+examine_primary_history() {
+  local end=$(($(checkpoint_lsn) + record_header)) comparable=yes
+  if [ -z "$fork" ]; then set_timeline_conflict; return; fi
+  if is_shut_down && ((end <= fork && end <= source_position)); then
+    fact[history]=behind
+    if was_stopped_for_switchover && [ -z "$rebuild" ] && finds_wal; then return; fi
+    if compare_wal "$end" && [ "$diverged" = "$end" ]; then fact[history]=contained diverged=$fork; return; fi
+  fi
+  end=$((($(last_segment) + 1) * segment_size))
+  end=$((end < fork ? end : fork))
+  compare_wal $((end < source_position ? end : source_position)) || comparable=''
+  if [ "$timeline" = "$(own_timeline)" ]; then
+    set_timeline_conflict
+  elif [ "$diverged" != "$fork" ]; then
+    set_early_divergence
+  elif [ -z "$comparable" ]; then
+    set_not_comparable
+  else
+    fact[history]=diverged
+  fi
+}
+
+examine_standby_history() {
+  local end common position comparable=yes
+  end=$(wal_end)
+  read -r _ _ position _ < <(identify) || fail "$(connection_error)." # after the local end, which may be advancing
+  position=$(lsn "$position")
+  common=$((${fork:-position} < position ? ${fork:-position} : position))
+  common=$((end < common ? end : common))
+  compare_wal "$common" || comparable=''
+  if [ "$diverged" != "$common" ]; then
+    set_early_divergence
+  elif [ "$end" = "$common" ] && { [ -z "$fork" ] || (($(own_timeline) < timeline)); }; then
+    fact[history]=behind diverged=${fork:-$end}
+    if [ -n "$comparable" ] && ! has_later_timeline; then fact[history]=contained; fi
+  elif [ "$common" != "$fork" ]; then
+    fact[history]=ahead
+  elif [ "$timeline" = "$(own_timeline)" ]; then
+    set_timeline_conflict
+  elif (($(own_timeline) < timeline && $(lsn "$(control 'Minimum recovery ending location')") <= fork && $(checkpoint_lsn) < fork)); then
+    fact[history]=behind # it has received WAL beyond the fork, but not replayed it
+  elif [ -z "$comparable" ]; then
+    set_not_comparable
+  else
+    fact[history]=diverged
+  fi
+}
+
+examine_history() {
+  fact[history]='' fact[wal_removed]='' fork=''
+  [[ ${fact[data]} =~ ^(usable|restoring)$ ]] || return 0
+  find_fork || fail "cannot read the timeline history of $primary."
+  diverged=$fork
+  if is_unstarted_copy && is data restoring; then
+    fact[history]=behind
+  elif is_unstarted_copy && [ -n "$fork" ]; then # pg_rewind would run crash recovery on it as a primary
+    set_conflict "$DATA is a copy of an earlier primary"
+  elif is_unstarted_copy || is_standby; then
+    examine_standby_history
+  else
+    examine_primary_history
+  fi
+  [[ ! ${fact[history]} =~ ^(contained|behind)$ ]] || finds_wal || fact[wal_removed]=yes
+}
+
+logs_hints() {
+  [ "$(control 'Data page checksum version')" != 0 ] && return
+  if [ -n "$periodic" ]; then [ "$(configured wal_log_hints)" = on ]; else [ "$(control 'wal_log_hints setting')" = on ]; fi
+}
+
+# Finds what would stop a rewind or a copy halfway.
+examine_files() {
+  local source_files error unreadable='could not open (file|directory) "(\./)?([^/"]+)".*Permission denied'
+  find_places
+  fact[file_obstacle]=$(why_not_replaceable) fact[rewind_obstacle]='' fact[copy_obstacle]='' fact[space_obstacle]=''
+  [ -z "${fact[file_obstacle]}" ] || return 0
+  [ -n "$periodic" ] || fact[space_obstacle]=$(missing_space 'a base backup' copy_kilobytes)
+  if [ -z "$REWIND" ]; then
+    fact[rewind_obstacle]='REWIND is empty'
+  elif ! source_files=$(list_source_files 2>&1); then
+    error=${source_files%%$'\n'*} error=${error##*:  }
+    fact[rewind_obstacle]="pg_rewind cannot read the files of $primary: ${error:-no response}"
+    # pg_basebackup skips some subdirectories and links, so only this case is certain.
+    if [[ -z $RESTORE && $error =~ $unreadable ]]; then
+      fact[copy_obstacle]="the server on $primary cannot read ${BASH_REMATCH[3]} in its data directory. Move it, or change its owner"
+    fi
+  elif [ -n "$reused_location" ]; then
+    fact[rewind_obstacle]="$primary has another tablespace in $reused_location"
+  elif is data usable && ! logs_hints; then
+    fact[rewind_obstacle]='pg_rewind needs wal_log_hints or data checksums'
+  else
+    fact[rewind_obstacle]=$(missing_space 'a rewind' rewind_kilobytes)
+  fi
+}
+
+# Chooses the action. Each examination costs more than the previous one, and runs only if it can change the choice.
+plan_rejoin() {
+  choose_action
+  [[ ! $action =~ ^(refuse|resume|stop)$ ]] || return 0
+  if [ -z "$periodic" ]; then examine_history; fi
+  choose_action
+  [[ $action =~ ^(rewind|copy)$ && -z ${fact[file_obstacle]+examined} ]] || return 0
+  examine_files
+  choose_action
+}
+
+### Generated from src/main/rejoin/choice.sh by assemble.sh
+# Chooses what to do from the facts alone. A fact that is not set is false, or not known yet.
+#
+#   request          rejoin | rebuild | stop-first (the server could not be fenced)
+#   source           primary | fenced | standby | unreachable
+#   data             usable | empty | damaged | foreign; left by an interruption: installing | broken | restoring
+#   role             primary | standby
+#   writable         the local server runs as a primary without the fence
+#   later_timeline   source | target
+#   history          contained: the source is proved to have all local WAL
+#                    behind:    the server can follow as it is, but that proof is missing
+#                    diverged:  both have the same WAL up to a timeline fork
+#                    ahead:     a standby has more WAL than the source has written
+#                    conflict:  they differ in a way that pg_rewind cannot handle
+#   wal_removed      the source lacks WAL that the server needs
+#   saved            all diverged WAL is saved
+#   *obstacle        why no action, no replacement of files, no rewind or no copy is possible, or why a copy does not fit
+declare -A fact=()
+
+is() { [[ ${fact[$1]-} =~ ^($2)$ ]]; }
+has() { [ -n "${fact[$1]-}" ]; }
+choose() { action=$1 reason=$2; }
+
+# Sets action (refuse, stop, resume, follow, rewind or copy) and its reason. Sets old_data to what a copy replaces:
+# useless, redundant, saved, or unique if it may be the only copy of some rows.
+choose_action() {
+  local why_copy=''
+  if is data 'empty|broken' || { is data restoring && is history 'contained|behind'; }; then
+    old_data=useless
+  elif is history contained; then
+    old_data=redundant
+  elif is history diverged && is role primary && has saved; then
+    old_data=saved
+  else
+    old_data=unique
+  fi
+
+  if ! is data usable; then
+    why_copy=${fact[data_detail]:-the data is unusable}
+  elif is request rebuild; then
+    why_copy='a rebuild was requested'
+  elif is history conflict; then
+    why_copy=${fact[history_detail]:-the histories conflict}
+  elif has wal_removed; then
+    why_copy='the source has removed WAL that this server needs'
+  elif is history diverged; then
+    why_copy=${fact[rewind_obstacle]-}
+  fi
+
+  if is data foreign; then
+    choose refuse "$why_copy. To discard its data, stop the server, empty the directory and rebuild the node"
+  elif is source 'standby|fenced' && { is role primary || is history 'diverged|ahead|conflict'; }; then
+    choose refuse 'the source is a standby or a fenced primary, and may lack data that this server has. Name the current primary'
+  elif is request stop-first && has writable && ! is later_timeline target; then
+    choose stop 'the server could not be fenced'
+  elif has obstacle; then
+    choose refuse "${fact[obstacle]}"
+  elif has writable && ! is later_timeline source; then
+    choose refuse 'this server accepts writes, and the source has not replaced it. To give up its data, stop it first'
+  elif is data installing; then
+    choose resume 'an earlier run was interrupted while it replaced the database files'
+  elif is data 'empty|damaged' && ! is request rebuild; then
+    choose refuse "$why_copy. Rebuild the node"
+  elif is history ahead && ! is request rebuild; then
+    choose refuse 'this standby has WAL that the source lacks. If the source has the right data, rebuild the node'
+  elif [ -z "$why_copy" ] && ! is history diverged; then
+    choose follow 'the server has not diverged, and needs no rewind'
+  elif has file_obstacle; then
+    choose refuse "${fact[file_obstacle]}"
+  elif [ -z "$why_copy" ]; then
+    choose rewind 'the server has diverged from the source'
+  elif has copy_obstacle; then
+    choose refuse "${fact[copy_obstacle]}"
+  elif has space_obstacle && ! is data broken; then
+    choose refuse "${fact[space_obstacle]}, and $why_copy. Free disk space, or stop the server, empty its data directory and rebuild it"
+  else
+    choose copy "$why_copy"
+  fi
+}
+
+### Generated from src/main/rejoin/archive.sh by assemble.sh
+# Reads from the WAL archive, and adds what a former primary has not archived.
+
+# Runs archive_command or restore_command as the server does: in the data directory (manual, 25.3.1).
+run_wal_command() { # COMMAND FILE PATH SECONDS
+  local rest=$1 command="" left=$4
+  [ -n "$rest" ] && [ "$left" -gt 0 ] || return
+  while [[ $rest == *%?* ]]; do
+    command+=${rest%%%*} rest=${rest#*%}
+    case $rest in
+      p*) command+=$3 ;;
+      f*) command+=$2 ;;
+      %*) command+=% ;;
+      *) command+=%${rest:0:1} ;;
+    esac
+    rest=${rest:1}
+  done
+  (cd "$DATA" && as_postgres timeout -k 5 "$left" sh -c "$command$rest") </dev/null 9<&-
+}
+
+restore_segment() { # FILE PATH [SECONDS]
+  run_wal_command "$(configured restore_command)" "$1" "$2" "${3:-$ARCHIVE_SECONDS}" >/dev/null 2>&1 && [ -s "$2" ]
+}
+
+# A standby starts on the newest timeline in the archive, and fails if that does not contain its own position. Prints
+# that cause, or nothing.
+why_stray_timeline() { # TIMELINE POSITION
+  local newest=$1 end
+  while restore_segment "$(printf %08X.history $((newest + 1)))" "$scratch/history-$((newest + 1))" 5 &&
+    ((newest < $1 + 100)); do newest=$((newest + 1)); done
+  [ "$newest" != "$1" ] || return 0
+  end=$(awk -v id="$1" '$1 == id { print $2 }' "$scratch/history-$newest")
+  (($(lsn "${end:-0/0}") >= $2)) || echo "the WAL archive holds timeline $newest, so a standby on timeline $1 would not start. \
+If a restore test left it there, move the files $(printf %08X "$newest")* out of the archive and out of pg_wal on every node"
+}
+
+# Prints the completed, unarchived WAL files from before the divergence. The new primary streamed them and never
+# archives them (walreceiver.c, XLogWalRcvClose). Both pg_rewind and a base backup remove them here.
+not_archived() {
+  local parent theirs own_parent own end file size diverged
+  diverged=$(lsn "$(cat "$saved_link/diverged-at" 2>/dev/null || echo $no_end)") # may precede the fork
+  size=$(control 'Bytes per WAL segment')
+  while read -r parent theirs _ <&3 && read -r own_parent own _ <&4 && [ "$parent" = "$own_parent" ]; do
+    end=$(lsn "$theirs")
+    [ "$end" -le "$(lsn "$own")" ] || end=$(lsn "$own")
+    [ "$end" -le "$diverged" ] || end=$diverged
+    for file in "$DATA/pg_wal/archive_status/$(printf %08X "$parent")"*.ready; do
+      file=$(basename "$file" .ready)
+      # The glob matched nothing, or a crash left an orphan status file (pgarch.c, pgarch_ArchiverCopyLoop).
+      is_there "$DATA/pg_wal/$file" || continue
+      case $file in
+        *.history) echo "$file" ;;
+        *) [ $(((16#${file:8:8} << 32) + (16#${file:16:8} + 1) * size)) -gt "$end" ] || echo "$file" ;;
+      esac
+    done
+    [ "$theirs" = "$own" ] || break
+  done 3<<<"${their_timelines%"$timeline $no_end"}" 4<<<"$own_timelines"
+}
+
+# Archives the remaining WAL. Without it, earlier backups cannot be recovered past the failover.
+archive_rest() {
+  local file files archive_command archive_until=$((SECONDS + ARCHIVE_SECONDS)) aside=$home/not-archived-$system failed=0
+  [[ $(configured archive_mode) =~ ^(on|always)$ ]] || return 0
+  archive_command=$(configured archive_command)
+  [ -z "$(configured archive_library)" ] || archive_command= # a library needs a running server
+  read_control
+  mapfile -t files < <(not_archived)
+  for file in ${files[@]+"${files[@]}"}; do
+    if run_wal_command "$archive_command" "$file" "pg_wal/$file" $((archive_until - SECONDS)); then
+      as_postgres mv "$DATA/pg_wal/archive_status/$file".{ready,done}
+      continue
+    fi
+    as_postgres mkdir -p -m 700 "$aside"
+    if ! as_postgres cp --reflink=auto "$DATA/pg_wal/$file" "$aside/$file.new" || ! as_postgres mv "$aside/$file"{.new,}; then
+      as_postgres rm -f "$aside/$file.new"
+      fail "cannot archive $DATA/pg_wal/$file or copy it to $aside. Free disk space, fix \
+archive_command, or discard the file by deleting its .ready file in pg_wal/archive_status."
+    fi
+    failed=$((failed + 1))
+  done
+  [ ${#files[@]} = "$failed" ] || say "archived $((${#files[@]} - failed)) remaining WAL files"
+  [ "$failed" = 0 ] || say "could not archive $failed WAL files. They are missing from the archive and were saved in $aside"
+  [ "$failed" != 0 ] || confirm_archive
+}
+
+# Records that this former primary has left no gap in the archive. Failover Dashboard reads the line from the output.
+confirm_archive() {
+  local file end
+  if is_standby || [ -z "$fork" ]; then return; fi
+  end=$(lsn "$(cat "$saved_link/diverged-at" 2>/dev/null || format_lsn "$fork")")
+  for file in "$DATA/pg_wal/$(printf %08X "$(own_timeline)")"*; do
+    file=${file##*/}
+    [[ $file =~ ^[0-9A-F]{24}$ ]] || continue
+    (((16#${file:8:8} << 32) + (16#${file:16:8} + 1) * segment_size <= end)) || break
+    [ -e "$DATA/pg_wal/archive_status/$file.done" ] || return 0 # a power failure can lose a .ready file
+  done
+  say "the WAL segments of timeline $(own_timeline) before $(format_lsn "$end") are archived" | as_postgres tee "$state/.archived" >/dev/null
+}
+
+### Generated from src/main/rejoin/save.sh by assemble.sh
+# Saves the diverged WAL, the control data and the server log.
 
 save_failed() {
   as_postgres rm -rf "$saving" || true
-  die "cannot save $1 in $SAVE_DIRECTORY. Nothing was rewound, and the server stays stopped. Free disk space, or set \
-SAVE_DIRECTORY in $settings to another directory that $owner can write to."
+  fail "cannot save $1 in $SAVE_DIRECTORY. Free disk space, or set SAVE_DIRECTORY in $settings to another directory that \
+$owner can write to. Nothing was rewound."
 }
 
 # Fails if the segment no longer exists.
 save_segment() {
   local file
   file=$(wal_name "$own_timelines" "$1")
-  if [ -e "$saving/wal/$file" ]; then
-    return 0
-  elif has_segment "$own_timelines" "$1"; then
+  if has_segment "$own_timelines" "$1"; then
     as_postgres cp --reflink=auto "$DATA/pg_wal/$file" "$saving/wal" || save_failed "the WAL file $file"
   else
     restore_segment "$file" "$saving/wal/$file" || { as_postgres rm -f "$saving/wal/$file"; return 1; }
   fi
 }
 
-fetch_from_primary() { # SEGMENT BYTES FILE
-  local file
-  file=$(wal_name "$their_timelines" "$1")
-  if as_rewind "select encode(pg_read_binary_file('pg_wal/$file', 0, $2, true), 'base64')" |
-    base64 -d | as_postgres tee "$3" >/dev/null; then
-    [ ! -s "$3" ] || return 0
-  elif [ -n "$room$(missing_space)" ]; then # no base backup is possible, so the next run must compare again
-    die "cannot copy $file from the primary to $SAVE_DIRECTORY as the REWIND user. Nothing was rewound, and the server stays stopped."
-  fi
-  as_postgres rm -f "$3"
-  restore_segment "$file" "$3"
-}
-
-# pg_rewind assumes that both servers have the same WAL up to the fork. A primary that was restarted from an older
-# snapshot has not. Compares the WAL backwards from the fork, and moves diverged to the first difference.
-compare_wal() {
-  local segment bytes offset compared=0 theirs=$saving/work/primary-wal
-  for ((segment = (diverged - 1) / segment_size; segment > 0 && compared < 65536; segment--)); do
-    bytes=$((diverged - segment * segment_size))
-    [ "$bytes" -le "$segment_size" ] || bytes=$segment_size
-    if ! save_segment "$segment" || ! fetch_from_primary "$segment" "$bytes" "$theirs"; then break; fi
-    if cmp -s -n "$bytes" "$theirs" "$saving/wal/$(wal_name "$own_timelines" "$segment")"; then
-      compared=$((compared + bytes))
-      continue
-    fi
-    read -r offset _ < <(cmp -l -n "$bytes" "$theirs" "$saving/wal/$(wal_name "$own_timelines" "$segment")" 2>/dev/null) || offset=1
-    compared=$((offset - 1)) diverged=$((segment * segment_size + offset - 1))
-  done
-  [ "$compared" -gt 0 ]
-}
-
-# pg_rewind replaces logs inside the data directory. Logs elsewhere survive, so their last 16 MB are enough.
+# The logs stay in place, but may be rotated before the incident is reviewed.
 save_logs() {
-  local directory newest=$debian_log
-  as_postgres find "$DATA" -maxdepth 1 -type f \( -name '*.log' -o -name logfile \) -exec cp -pt "$saving/log" {} + || return
-  directory=$(cd "$DATA" && realpath -e -- "$(configured log_directory)" 2>/dev/null) || directory=
-  if [[ $directory == "$DATA"/* ]]; then
-    as_postgres cp -RT --preserve=timestamps --reflink=auto "$directory" "$saving/log" || return
-  elif [ -n "$directory" ] && [ "$(configured logging_collector)" = on ]; then
-    newest=$(as_postgres find "$directory" -maxdepth 1 -type f -printf '%T@ %p\n' | sort -n | tail -n 1 | cut -d ' ' -f 2-)
-  fi
-  if as_postgres test -f "$newest" -a -r "$newest"; then
-    as_postgres tail -c 16M "$newest" | as_postgres tee "$saving/log/${newest##*/}" >/dev/null
-  fi
+  local file newest=''
+  [ "$(configured logging_collector)" != on ] ||
+    newest=$(cd "$DATA" && as_postgres find "$(realpath -m -- "$(configured log_directory)")" -maxdepth 1 -type f -printf '%T@ %p\n' |
+      sort -n | tail -n 3 | cut -d ' ' -f 2-)
+  while IFS= read -r file; do
+    if [ ! -f "$file" ] || ! as_postgres test -r "$file"; then continue; fi
+    as_postgres tail -c 16M "$file" | as_postgres tee "$saving/log/${file##*/}" >/dev/null || return
+  done < <(printf '%s\n' "$newest" "$debian_log" "$DATA"/{*.log,logfile})
 }
 
-# Saves what pg_rewind would destroy, and links it as $saved_link. Writes the reason to its file no-rewind if only a
-# base backup is safe.
+# Saves what pg_rewind would destroy, and links it as $saved_link. Its file no-rewind says why that is incomplete.
 save_diverged() {
-  local first last diverged=$fork no_rewind='' saving=$SAVE_DIRECTORY/incomplete-${kept##*-} saved
-  last=$(($(lsn "$(control 'Latest checkpoint location')") / segment_size))
-  while has_segment "$own_timelines" $((last + 1)); do last=$((last + 1)); done
-  if [ "$fork" -gt $(((last + 1) * segment_size)) ]; then
-    ! is_standby || return 0 # it is merely behind
-    diverged=$(((last + 1) * segment_size))
-  fi
+  local first last no_rewind='' saving=$SAVE_DIRECTORY/incomplete-${state##*-} saved
+  last=$(last_segment)
+  [ "$diverged" -le $(((last + 1) * segment_size)) ] || return 0 # it is merely behind
   [ ! -d "$SAVE_DIRECTORY" ] ||
     as_postgres find "$SAVE_DIRECTORY" -mindepth 1 -maxdepth 1 -name 'diverged-*Z-*' -mmin "+$((SAVE_DAYS * 1440))" -exec rm -rf {} + ||
     say "warning: cannot delete expired data in $SAVE_DIRECTORY"
   { as_postgres rm -rf "$saving" && as_postgres mkdir -p -m 700 "$saving"{,/wal,/log,/work}; } || save_failed 'the diverged WAL'
-  is_standby || [ -z "$REWIND" ] || compare_wal || no_rewind='one of the servers lacks WAL from before the timeline fork, so their histories cannot be compared'
   # Transactions that committed after the fork may have begun before it.
   for ((first = last + 1; first > 1 && first * segment_size > diverged - (64 << 20); first--)); do
     save_segment $((first - 1)) || break
   done
   [ $((first * segment_size)) -le "$diverged" ] || no_rewind="$DATA lacks WAL that it wrote after the timeline fork"
-  [ "$diverged" = "$fork" ] || no_rewind="$DATA diverged at $(format_lsn "$diverged"), before the timeline fork at \
-$(format_lsn "$fork"), which pg_rewind cannot detect"
   {
     as_postgres cp "$DATA/global/pg_control" "$saving" && as_postgres tee "$saving/pg_controldata.txt" <<<"$controlled" >/dev/null &&
       as_postgres find "$DATA/pg_wal/" -maxdepth 1 -name '*.history' -exec cp -t "$saving/wal" {} + &&
@@ -472,6 +1268,20 @@ $(format_lsn "$fork"), which pg_rewind cannot detect"
   } || save_failed 'the diverged WAL'
   as_postgres ln -sfn "$saved" "$saved_link"
 }
+
+# Failover Dashboard reads the report from the output. Older versions copy the first 2000 bytes of the output into an
+# event that viewers can read, so padding comes first.
+send_report() {
+  say "saved the diverged WAL, control data and server log in $(readlink "$saved_link") \
+($(($(kilobytes "$saved_link/") >> 10)) MB, kept for at least $SAVE_DAYS days)"
+  [ ! -t 1 ] || return 0
+  exec 2>&1 # ssh could otherwise mix later errors into these lines
+  printf 'rejoin-report: %2000s\n' ''
+  as_postgres env LC_ALL=C sed 's/^/rejoin-report: /' "$saved_link/report.jsonl"
+}
+
+### Generated from src/main/rejoin/report.sh by assemble.sh
+# Lists the lost transactions and their rows, from the saved WAL and the stopped server.
 
 # Runs an awk program on the saved WAL. For each record it sets xid, at (the LSN), type and, for a change of table rows,
 # file (tablespace/database/filenode), block and count. pg_waldump always ends with an error at the end of the WAL.
@@ -588,8 +1398,8 @@ locate_rows() {
     }'
 }
 
-# Writes the names of a database's changed tables, and their lost rows, to work/tables. It runs as a superuser, so values
-# are formatted only by output functions: a cast could run a user's function.
+# Writes the names of a database's changed tables, and their lost rows, to work/tables. Values are formatted only by
+# output functions, because a user can redefine a cast.
 read_tables() { # DATABASE BYTES
   single_user "$1" "$REPORT_SECONDS" -c "rejoin.work=$saving/work" -c "rejoin.bytes=$2" -c lock_timeout=1s -c enable_seqscan=off \
     -c jit=off -c datestyle=ISO -c intervalstyle=postgres -c timezone=UTC -c extra_float_digits=3 -c bytea_output=hex <<'SQL'
@@ -601,8 +1411,9 @@ do $$
 declare
   work text := current_setting('rejoin.work');
   room bigint := current_setting('rejoin.bytes');
-  rel record; columns record; move record; line text;
+  rel record; columns record; move record; line text; found_rows text[];
 begin
+  set local exit_on_error = off; -- it would also end the session at an error that is handled
   foreach line in array '{files,xids,changes}'::text[] loop
     execute format('copy %I from %L', line, work || '/' || line);
   end loop;
@@ -628,7 +1439,8 @@ begin
   create temp table untraced as select child, bool_or(kind = 'move') as moved from changes join relations using (file) group by child
     having bool_or(id is null and kind in ('insert', 'update', 'copy')) and bool_or(kind = 'move' or id is null and kind in ('update', 'create'));
   for rel in
-    select file, c.oid, nspname, relname, relkind, relisshared, f.*, creator is not null and relfilenode <> c.oid as rewritten,
+    select file, c.oid, nspname, relname, relkind, relisshared, relowner, relforcerowsecurity, f.*,
+      creator is not null and relfilenode <> c.oid as rewritten,
       case when relispartition and exists (select from untraced where moved) then 'moved' else 'unknown' end as uncertain
     from relations r join pg_class c on c.oid = id join pg_namespace n on n.oid = relnamespace,
       lateral (select min(child) filter (where kind = 'create') as creator,
@@ -648,8 +1460,28 @@ begin
         select tgname from pg_trigger where tgrelid = rel.oid and not tgisinternal and tgenabled = 'O' and tgtype & 4 > 0)));
     continue when rel.relkind <> 'r' or rel.nspname = 'pg_catalog' or columns.list is null;
     begin
+      -- The planner runs functions that the table's owner has chosen, such as those in an index predicate. They get only
+      -- the owner's privileges, and the rollback undoes whatever they leave behind for the superuser to run.
+      create function pg_temp.read_rows(text, boolean, bigint, int, text, boolean, query text, room bigint) returns text[]
+        language plpgsql security definer as $function$
+        declare line text; result text[] := '{}';
+        begin
+          for line in execute query using $1, $2, $3, $4, $5, $6 loop
+            result := array_append(result, line);
+            room := room - octet_length(line);
+            exit when room < 0;
+          end loop;
+          return result;
+        end $function$;
+      execute format('alter function pg_temp.read_rows owner to %1$s; grant select on %2$s, xids, changes, untraced to %1$s',
+        rel.relowner::regrole, rel.oid::regclass);
+      if rel.relforcerowsecurity then
+        execute format('alter table only %s no force row level security', rel.oid::regclass);
+      end if;
       -- ALTER TABLE logs a rewrite as inserts. VACUUM FULL, CLUSTER and SET TABLESPACE log only pages, but keep xmin.
-      for line in execute format($query$
+      execute 'select pg_temp.read_rows($1, $2, $3, $4, $5, $6, $7, $8)' into found_rows
+        using rel.file, rel.rewritten, rel.creator, rel.first_removal, rel.uncertain,
+          (select kind = 'limit' from changes order by number desc limit 1), format($query$
         select json_build_object('type', 'row', 'file', $1, 'xid', v.parent, 'origin', v.origin, 'updated', v.origin in ('updated', 'moved'),
           'values', (select array[%1$s] from only %2$s t where t.ctid = v.tid))
         from (
@@ -673,17 +1505,21 @@ begin
               where m.child = x.child and kind in ('insert', 'update', 'copy') order by m.item desc, number desc limit 1) c on true
           where c.kind is not null or $2 and not $6
           order by c.source nulls first, s.tid) v
-        $query$, columns.list, rel.oid::regclass) using rel.file, rel.rewritten, rel.creator, rel.first_removal, rel.uncertain,
-          (select kind = 'limit' from changes order by number desc limit 1)
-      loop
-        room := room - octet_length(line);
-        exit when room < 0;
-        insert into lines values (line);
-      end loop;
-    exception when others then
-      raise warning 'cannot read %: %', rel.oid::regclass, sqlerrm;
-      insert into lines values ('{"type":"gap","reason":"unreadable"}');
+        $query$, columns.list, rel.oid::regclass), room;
+      raise sqlstate 'FD000';
+    exception when others or assert_failure then
+      if found_rows is null then
+        raise warning 'cannot read %: %', rel.oid::regclass, sqlerrm;
+        insert into lines values ('{"type":"gap","reason":"unreadable"}');
+      end if;
     end;
+    foreach line in array coalesce(found_rows, '{}') loop
+      room := room - octet_length(line);
+      exit when room < 0;
+      -- The owner must not be able to report rows for another table.
+      insert into lines select line where line::json->>'type' = 'row' and line::json->>'file' = rel.file and line !~ '[\n\r]';
+    end loop;
+    found_rows := null;
   end loop;
   insert into lines select '{"type":"gap","reason":"row_limit"}' where room < 0;
   execute format($copy$copy lines to %L (format csv, delimiter e'\1', quote e'\2', encoding 'UTF8')$copy$, work || '/tables');
@@ -712,7 +1548,8 @@ report_rows() {
   [ ! -e "$saving/work/limited" ] || gap row_limit
   while IFS=$'\t' read -r oid database; do
     grep -qF "/$oid/" "$saving/work/files" || continue
-    if logged read_tables "$database" "$room"; then
+    remove "$saving/work/tables"
+    if logged read_tables "$database" "$room" && [ -e "$saving/work/tables" ]; then
       as_postgres cat "$saving/work/tables"
       room=$((room - $(stat -c %s "$saving/work/tables")))
     else
@@ -741,271 +1578,252 @@ write_report() {
   echo '{"type":"end"}'
 }
 
-# Failover Dashboard reads the report from the output. Older versions copy the first 2000 bytes of the output into an
-# event that viewers can read, so padding comes first.
-send_report() {
-  say "saved the diverged WAL, control data and server log in $(readlink "$saved_link") \
-($(($(kilobytes "$saved_link/") >> 10)) MB, kept for at least $SAVE_DAYS days)"
-  [ ! -t 1 ] || return 0
-  exec 2>&1 # ssh could otherwise mix later errors into these lines
-  printf 'rejoin-report: %2000s\n' ''
-  as_postgres env LC_ALL=C sed 's/^/rejoin-report: /' "$saved_link/report.jsonl"
+### Generated from src/main/rejoin/install.sh by assemble.sh
+# Replaces the database files of each place with those in its directory .rejoin-new. The data directory is marked as
+# unusable meanwhile, and $state/.install records the plan, so that the next run can complete it.
+
+old_marker=.replaced-by-rejoin # marks a directory of previous data as this script's, and holds its old_data
+
+remove_staging() {
+  local place
+  for place in "${places[@]}"; do remove "$place"{,/}.rejoin-{new,gone} "$place/.rejoin-ready"; done
 }
 
-# Until its first checkpoint, a promoted server reports its previous timeline and pg_rewind does nothing. Without the
-# privilege to run CHECKPOINT, this waits for the next one, which can take minutes.
-await_checkpoint() {
-  local i reported
-  for ((i = 0; i < 300; i++)); do
-    reported=$(as_rewind 'select timeline_id from pg_control_checkpoint()') || return
-    [ "$reported" != "$timeline" ] || return 0
-    [ "$i" = 0 ] || { sleep 1 && continue; }
-    # The slot keeps this additional checkpoint from removing WAL that another node needs.
-    # shellcheck disable=SC2016 # the shell that psql starts expands it
-    SOURCE="$timeouts $REWIND $address" as_upstream "CREATE_REPLICATION_SLOT rejoin_$$ TEMPORARY PHYSICAL RESERVE_WAL" \
-      -c '\! psql -w -Xq -d "$SOURCE" -c checkpoint' >/dev/null || true
+prepare_places() {
+  remove_staging
+  as_postgres mkdir -p -m 700 "${places[@]}"
+}
+
+is_plain_wal_directory() { [ "$1" = "$DATA/pg_wal" ] && ! mountpoint -q "$1"; }
+
+can_keep_beside() { # PLACE
+  local parent=${1%/*}/
+  [[ $1 != "$DATA"/* ]] && ! mountpoint -q "$1" && [ "$(stat -c %d "$1")" = "$(stat -c %d "$parent")" ] && as_postgres test -w "$parent"
+}
+
+# Deletes previous data after SAVE_DAYS, and also if it is not unique and newer data needs its name.
+expire_old_data() {
+  local place old
+  for place in "${places[@]}"; do
+    for old in "$place".old{,-*} "$place"/.rejoin-old/*; do
+      [ -f "$old/$old_marker" ] || continue
+      [ -n "$(find "$old/$old_marker" -mmin "+$((SAVE_DAYS * 1440))")" ] ||
+        { [[ $old_data =~ ^(saved|unique)$ ]] && grep -qxE 'redundant|saved' "$old/$old_marker"; } || continue
+      # The marker goes last, so that the next run recognizes the rest.
+      { as_postgres find "$old" -xdev -mindepth 1 ! -name "$old_marker" -delete && remove "$old"; } || say "warning: cannot delete $old"
+    done
   done
+}
+
+# Prints where the previous files of a place go, given keep, suffix and stamp.
+old_directory() { # PLACE
+  if [ -z "$keep" ]; then
+    echo "$1/.rejoin-gone"
+  elif is_plain_wal_directory "$1"; then
+    echo "$(old_directory "$DATA")/pg_wal"
+  elif can_keep_beside "$1"; then
+    echo "$1$suffix"
+  else # base backups and pg_rewind do not copy a directory with this prefix to other nodes
+    echo "$1/.rejoin-old/pgsql_tmp-$stamp"
+  fi
+}
+
+# Unique data is always kept. Other usable data is kept if that is possible outside the data directory.
+installation_plan() {
+  local link place keep=yes suffix=.old stamp
+  stamp=$(date -u +%Y%m%dT%H%M%SZ)-$$
+  for place in "${places[@]}"; do
+    if is_plain_wal_directory "$place"; then continue; fi
+    [ -z "$(find "$place.old" -maxdepth 0 ! \( -type d -empty -user "$owner" \) 2>/dev/null)" ] || suffix=.old-$stamp
+    [ "$old_data" = unique ] || can_keep_beside "$place" || keep=''
+  done
+  [[ $old_data != useless && ($old_data != redundant || $suffix == .old) ]] || keep=''
+  echo "$old_data ${old_version:-$version}"
+  for link in "${!places[@]}"; do printf '%s\t%s\t%s\n' "$link" "${places[$link]}" "$(old_directory "${places[$link]}")"; done
+}
+
+# Gives the staged data directory the links that it needs at its final location.
+link_tablespaces() {
+  local link target
+  for link in "${!places[@]}"; do
+    [[ $link == pg_tblspc/* && -L $DATA/.rejoin-new/$link ]] || continue
+    target=$(readlink "$DATA/$link" || source_location "$link")
+    as_postgres ln -sfn "$target" "$DATA/.rejoin-new/$link"
+  done
+}
+
+install_staged() {
+  local place plan
+  link_tablespaces
+  # The source may have dropped a tablespace.
+  for place in "${places[@]}"; do as_postgres mkdir -p "$place/.rejoin-new"; done
+  plan=$(installation_plan)
+  write_file "$state/.install" "$plan"
+  restart_on_failure='' outcome='The server stays stopped.'
+  mark_unusable
+  complete_installation
+}
+
+# Links and other users' files among the database files are the node's own.
+carry_over_own_files() { # LINK
+  local file place=${places[$1]}
+  while IFS= read -r -d '' file; do
+    [ ! -L "$place/$file" ] || remove "$place/.rejoin-new/$file"
+    if is_there "$place/.rejoin-new/$file" || [ ! -d "$place/.rejoin-new/${file%/*}" ]; then continue; fi
+    as_postgres mv "$place/$file" "$place/.rejoin-new/$file"
+  done < <(database_tree "$1" -path './*/*' \( -type l -name pgsql_tmp -o -type f ! -user "$owner" ! -name '[0-9]*' \) -print0)
+}
+
+# The name of the staging directory shows how far an earlier run got.
+swap_place() { # LINK OLD_DIRECTORY
+  local place=${places[$1]}
+  if [ -d "$place/.rejoin-new" ]; then
+    carry_over_own_files "$1"
+    as_postgres mkdir -p -m 700 "$2"
+    database_entries "$1" "$place" -exec mv -t "$2" {} +
+    sync "$2" "$place"
+    as_postgres mv -T "$place"/.rejoin-{new,ready}
+    sync "$place"
+  fi
+  database_entries "$1" "$place/.rejoin-ready" -exec mv -t "$place" {} +
+  sync "$place"
+}
+
+# Adds the configuration and the links that the previous data needs to start.
+make_startable() {
+  local link old=${old_directories[.]}
+  [ ! -s "$old/PG_VERSION" ] || return 0
+  (cd "$DATA" && as_postgres find . -xdev -mindepth 1 -regextype posix-extended -regex "\./($data_names|pg_wal|PG_.*|\.rejoin-.*)" -prune -o \
+    \( -type l -o -type f -size -1024k -readable \) -exec cp -Pf --parents -t "$old" {} + 2>/dev/null) || true
+  as_postgres chmod 700 "$old"
+  for link in "${!places[@]}"; do
+    as_postgres tee "${old_directories[$link]}/$old_marker" <<<"$old_data" >/dev/null
+    if [[ -L $old/$link || ($link == pg_wal && ! -e $old/pg_wal) ]]; then as_postgres ln -sfn "${old_directories[$link]}" "$old/$link"; fi
+  done
+  write_file "$old/PG_VERSION" "$old_version"
+}
+
+complete_installation() {
+  local link place old
+  local -A old_directories=()
+  places=()
+  {
+    read -r old_data old_version
+    while IFS=$'\t' read -r link place old; do places[$link]=$place old_directories[$link]=$old; done
+  } <"$state/.install"
+  for link in "${!places[@]}"; do swap_place "$link" "${old_directories[$link]}"; done
+  is_there "$DATA/pg_wal" || as_postgres ln -s "${places[pg_wal]}" "$DATA/pg_wal"
+  is_there "$DATA/pg_stat_tmp" || as_postgres mkdir -m 700 "$DATA/pg_stat_tmp"
+  if [ "${old_directories[.]}" != "$DATA/.rejoin-gone" ]; then
+    make_startable
+    say "the previous data is in ${old_directories[.]}$([ "$old_data" != unique ] || echo ', and may hold rows that the source lacks')"
+  fi
+  configure_standby
+  mark_usable
+  discard_installation
+}
+
+# Without the marker, a recorded installation is either complete or has not begun.
+discard_installation() {
+  local place
+  [ -e "$state/.install" ] && ! is_marked || return 0
+  while IFS=$'\t' read -r _ place _; do
+    [ -z "$place" ] || remove "$place"/.rejoin-{new,ready,gone}
+  done <"$state/.install"
+  remove "$state/.install"
+}
+
+### Generated from src/main/rejoin/rewind.sh by assemble.sh
+# Runs pg_rewind on hard links to the database files. It would otherwise overwrite or delete the node's own files, and
+# fail halfway on one that it cannot write.
+
+# pg_rewind would do this itself, but the staging directory lacks the configuration.
+finish_crash_recovery() {
+  local output
+  read_control
+  ! is_shut_down || return 0
+  if is_standby && [ -e "$DATA/standby.signal" ]; then # single-user mode rejects a standby
+    start_server || true
+    stop_keeping_wal
+    as_postgres touch "$state"
+    return 0
+  fi
+  output=$(single_user template1 0 </dev/null 2>&1) && return
+  say "crash recovery failed: $(tail -n 3 <<<"$output")"
   return 1
 }
 
-# pg_rewind changes nothing on such a standby, but rejects it after a crash or without wal_log_hints.
-is_only_behind() {
-  is_standby && [ ! -e "$DATA/backup_label" ] && [ "$(own_timeline)" -le "$timeline" ] &&
-    { [ -z "$fork" ] || { [ "$(lsn "$(control 'Minimum recovery ending location')")" -le "$fork" ] && ends_before_fork; }; }
+stage_links() {
+  local link staged mode
+  mode=$(stat -c %a "$DATA") # pg_rewind derives the mode of new files from it
+  for link in "${!places[@]}"; do
+    staged=${places[$link]}/.rejoin-new
+    as_postgres mkdir -m "$mode" "$staged" &&
+      database_tree "$link" -type d -print0 | (cd "$staged" && as_postgres xargs -0r mkdir -m "$mode") &&
+      database_tree "$link" -type f -user "$owner" \( -perm -u=rw -o -exec chmod u+rw {} \; \) -exec cp -l --parents -t "$staged" {} + || return
+  done
+  staged=$DATA/.rejoin-new
+  for link in "${!places[@]}"; do
+    [ "$link" = . ] || as_postgres ln -s "${places[$link]}/.rejoin-new" "$staged/$link" || return
+  done
+  as_postgres tee "$staged/PG_VERSION" <<<"$version" >/dev/null &&
+    setting restore_command "$(configured restore_command)" | as_postgres tee "$staged/postgresql.conf" >/dev/null
 }
-ends_before_fork() { [ "$(lsn "$(control 'Latest checkpoint location')")" -lt "$fork" ]; }
 
-rewind() {
-  [ -n "$REWIND" ] || return
-  local source="$timeouts $REWIND $address" options=() output failed=0 lent=
-  read_control
-  ! is_only_behind || return 0
-  await_checkpoint || return
-  finish_crash_recovery || return
+# Sets rewind_obstacle if it fails.
+run_pg_rewind() {
+  local options=(--no-ensure-shutdown --progress) output status=0
   [ -z "$(configured restore_command)" ] || options+=(--restore-target-wal)
-  if [ "$version" -ge 15 ]; then
-    options+=("--config-file=$config")
-  elif ! is_there "$DATA/postgresql.conf"; then
-    # Before version 15, pg_rewind reads the configuration from the data directory, where Debian has none. Include all
-    # of it: recovery without wal_log_hints would record that setting as off, and pg_rewind would then refuse to run.
-    lent=$DATA/postgresql.conf
-    trap 'as_postgres rm -f "$DATA/postgresql.conf"' EXIT
-    setting include "$config" | as_postgres tee "$lent" >/dev/null
-  fi
   say "rewinding $DATA"
-  { find "$kept" ! -type l -exec sync {} + && write_version "$rewind_marker$version"; } ||
-    die "cannot write the rewind marker to $DATA/PG_VERSION. Nothing was rewound, and the server stays stopped. Free disk space."
-  output=$(as_postgres env LC_ALL=C "$BIN/pg_rewind" -D "$DATA" --source-server="$source" --progress ${options[@]+"${options[@]}"} 2>&1) || failed=$?
+  { sync "$state" && mark_unusable; } || fail "cannot write the rewind marker to $DATA/PG_VERSION. Free disk space. Nothing was rewound."
+  output=$(cd "$DATA" && as_postgres env LC_ALL=C "$BIN/pg_rewind" -D "$DATA/.rejoin-new" --source-server="$timeouts $REWIND $address" \
+    "${options[@]}" 2>&1) || status=$?
   grep -vE 'copied$|: reading ' <<<"$output" || true
+  [ "$status" != 0 ] || return 0
   # pg_rewind prints how much it needs to copy before it changes the first file.
-  if [ "$failed" = 1 ] && [[ $output != *'need to copy'* && $output != *copied* ]]; then write_version "$version"; fi
-  if [ -n "$lent" ]; then
-    as_postgres rm -f "$lent"
-    trap - EXIT
-  fi
-  return "$failed"
+  if [ "$status" = 1 ] && [[ $output != *'need to copy'* && $output != *copied* ]]; then mark_usable; fi
+  fact[rewind_obstacle]="pg_rewind failed: $(sed -nE 's/^pg_rewind: (error|fatal): //p' <<<"$output" | tail -n 1)"
 }
 
-# An LSN as a number.
-lsn() { echo $((16#${1%/*} << 32 | 16#${1#*/})); }
-
-# Checks that the WAL needed for recovery exists locally or on the primary. pg_rewind succeeds without it: it deletes
-# most files that the primary has removed (parsexlog.c, findLastCheckpoint), and does nothing on a standby that is
-# merely too far behind.
-finds_wal() {
-  local start segment file needed="" there=""
-  [ -z "$(configured restore_command)" ] || return 0
-  read_control
-  start=$(as_postgres sed -n 's/^START WAL LOCATION: \([^ ]*\).*/\1/p' "$DATA/backup_label" 2>/dev/null || true)
-  start=$(lsn "${start:-$(control "Latest checkpoint's REDO location")}")
-  for ((segment = start / segment_size; ; segment++)); do
-    file=$(wal_name "$their_timelines" "$segment")
-    has_segment "$their_timelines" "$segment" || break
-    needed=$file
-  done
-  [ "${needed:0:8}" = "${file:0:8}" ] || needed=$file # the timeline changed, or there is no local WAL
-  [ -z "$REWIND" ] || there=$(as_rewind "select (pg_stat_file('pg_wal/$needed', true)).size is not null") ||
-    say "warning: cannot check that the primary still has $needed. Rebuild the standby if it does not stream."
-  [ "$there" != f ]
-}
-
-# Finds the WAL and tablespace directories that COPY_OPTIONS does not map. They may be on separate disks.
-find_disks() {
-  local link
-  disks=()
-  for link in "$DATA/pg_wal" "$DATA"/pg_tblspc/*; do
-    if [ -L "$link" ]; then
-      add_disk "${link#"$DATA"/}" "$(readlink "$link")"
-    elif mountpoint -q "$link"; then
-      add_disk "${link#"$DATA"/}" "$link"
-    fi
-  done
-}
-
-add_disk() { # LINK TARGET
-  case $1 in
-    pg_wal) [[ $COPY_OPTIONS == *--waldir* ]] || disks[$1]=$2 ;;
-    *) [[ $COPY_OPTIONS =~ (^| )(-T|--tablespace-mapping) ]] || disks[$1]=$2 ;;
-  esac
-}
-
-place_of() { (cd "$DATA" && readlink -m "${disks[$1]}"); }
-places() {
-  local link
-  for link in "${!disks[@]}"; do place_of "$link"; done
-  echo "$DATA"
-}
-
-# Prints the primary's WAL directory if this host has the same one. Only a superuser can read that link.
-wal_directory_of_primary() {
-  local directory
-  directory=$(as_rewind "begin; create temp table link (target text); copy link from program 'readlink pg_wal'" \
-    -c 'table link' -c rollback 2>/dev/null) || true
-  [[ $directory != /* || ! -d $directory ]] || echo "$directory"
-}
-
-# Adds the directories whose links were lost. Nothing shows that their files are this server's, so they must be empty.
-find_unlinked_disks() {
-  local link target occupied=''
-  while IFS='|' read -r link target; do
-    if [ -z "$target" ] || is_there "$DATA/$link"; then continue; fi
-    add_disk "$link" "$target"
-    [ -n "${disks[$link]-}" ] || continue
-    as_postgres mkdir -p -m 700 "$target" || die "$owner cannot create $target. Create it, and rebuild again."
-    is_empty "$target" || occupied+=" $target"
-  done < <(
-    is_there "$DATA/pg_wal" || echo "pg_wal|${WAL_DIRECTORY:-${known_wal:-$(wal_directory_of_primary)}}"
-    as_rewind "select 'pg_tblspc/' || oid, pg_tablespace_location(oid) from pg_tablespace where pg_tablespace_location(oid) like '/%'" || true
-  )
-  [ -z "$occupied" ] || die "the copy needs these directories, which are not empty:$occupied. Empty them, and rebuild again. Nothing was changed."
-  [[ -n ${disks[pg_wal]-} || -e $DATA/pg_wal || $COPY_OPTIONS == *--waldir* ]] ||
-    say "the WAL will be in $DATA. If it belongs on another disk, set WAL_DIRECTORY in $settings."
-}
-
-is_tablespace() { [ "$1" != "$DATA" ] && { [ -z "${disks[pg_wal]-}" ] || [ "$1" != "$(place_of pg_wal)" ]; }; }
-
-# Prints why a directory cannot be renamed to .old, or nothing if it can.
-why_fixed() {
-  if mountpoint -q "$1"; then
-    echo "$1 is a mount point"
-  elif [ "${disks[pg_wal]-}" = "$1/pg_wal" ]; then
-    echo "$1/pg_wal is a mount point"
-  elif ! as_postgres test -w "$(dirname "$1")"; then
-    echo "$owner cannot write to $(dirname "$1")"
-  elif is_tablespace "$1" && [ -n "$(entries "$1" ! -name "PG_$(data_version)_*")" ]; then
-    echo "$1 contains files other than this server's tablespace"
-  fi
-}
-
-# Prints where the copy of a directory is made: next to it if possible, and otherwise inside it.
-staging() { if is_empty "$1" || [ -n "$(why_fixed "$1")" ]; then echo "$1/.rejoin-new"; else echo "$1.rejoin-new"; fi; }
-
-# Prints why a base backup cannot replace the old data on the same disks, or nothing if it can.
-missing_room() {
-  local place
-  while IFS= read -r place; do
-    if [ ! -d "$place" ]; then
-      echo "$place does not exist and must be mounted or created"
-    elif [ "$(staging "$place")" = "$place/.rejoin-new" ]; then
-      if [ -n "$may_discard" ] || is_empty "$place"; then continue; fi
-      echo "$(why_fixed "$place"), so the old data cannot be kept and only a requested rebuild replaces it"
-    elif is_there "$place.old" && ! is_there "$place.old/$made_here"; then
-      echo "$place.old was not created by this script and must be moved to make room for the old data"
-    else
-      continue
-    fi
-    return
-  done < <(places)
-}
-
-# Prints which disk is too small for a base backup. A backup that runs out of space would be retried and would keep
-# filling shared disks. WAL is not counted, because it accumulates while archiving fails.
-kilobytes() { { as_postgres du -skc --exclude=pg_wal "$@" 2>/dev/null || true; } | tail -n 1 | cut -f 1; }
-missing_space() {
-  local place target disk free
-  local -A needed=() places=() # by disk: several parts may share one
-  while IFS= read -r place; do
-    [ "$place" = "$DATA" ] || is_tablespace "$place" || continue
-    target=$(staging "$place")
-    disk=$(stat -c %d "$(dirname "$target")")
-    places[$disk]=${places[$disk]:-$target}
-    # Leftovers of an earlier run are deleted first.
-    needed[$disk]=$((${needed[$disk]:-0} + $(kilobytes --exclude=.rejoin-new "$place") - $(kilobytes "$target" "$place.rejoin-gone")))
-  done < <(places)
-  for disk in "${!needed[@]}"; do
-    free=$(($(df -k --output=avail "$(dirname "${places[$disk]}")" | tail -n 1)))
-    [ "${needed[$disk]}" -gt "$free" ] || continue
-    echo "a base backup in ${places[$disk]} needs $((needed[$disk] >> 10)) MB, but only $((free >> 10)) MB are free"
-    return
-  done
-}
-
-# Makes the primary retain WAL during the rewind or base backup and its replay. By default, a new slot retains no WAL
-# until a standby streams from it (manual, 9.27.6 and 55.4).
-reserve_wal() {
-  local state
-  state=$(as_upstream "READ_REPLICATION_SLOT \"$SLOT\"" 2>/dev/null || true) # from version 15 on
-  [ "$state" != 'physical  ' ] || as_upstream "DROP_REPLICATION_SLOT \"$SLOT\"" || true
-  as_upstream "CREATE_REPLICATION_SLOT \"$SLOT\" PHYSICAL RESERVE_WAL" >/dev/null 2>&1 || true # it may already exist
-  if ! as_postgres "$BIN/pg_receivewal" -d "$upstream" --slot="$SLOT" --create-slot --if-not-exists; then
-    say "cannot create slot $SLOT on $primary. The standby will stream without a slot."
-    SLOT=
-  fi
-}
-
-# Checks whether the data directory holds nothing that the primary lacks, like an earlier base backup whose server
-# crashed. In that case .old is kept: it may hold the only copy of transactions lost in the failover.
-is_spare() { is_there "$DATA.old" && [ "$timeline" = "$(own_timeline)" ] && ! has_timeline_id_conflict; }
-
-# Renames directories before deleting them, so that an interrupted run leaves no partial directory under a real name.
-replace() {
-  as_postgres rm -rf "$1.rejoin-gone"
-  if [ -n "$spare" ]; then
-    as_postgres mv "$1" "$1.rejoin-gone"
+# Updates the facts with the result.
+rewind() {
+  prepare_places
+  if ! await_checkpoint; then
+    fact[rewind_obstacle]="$primary has not completed a checkpoint since its promotion"
+  elif ! finish_crash_recovery; then
+    fact[rewind_obstacle]='crash recovery failed'
+  elif ! stage_links; then
+    fact[rewind_obstacle]="hard links cannot be created in $DATA"
   else
-    ! is_there "$1.old" || as_postgres mv "$1.old" "$1.rejoin-gone"
-    as_postgres touch "$1/$made_here"
-    as_postgres mv "$1" "$1.old"
+    run_pg_rewind
   fi
-  as_postgres mv "$1.rejoin-new" "$1"
-  as_postgres rm -rf "$1.rejoin-gone"
+  if has rewind_obstacle; then
+    remove_staging
+    identify >/dev/null || fail "$primary stopped responding during the rejoin."
+    examine_data
+    return
+  fi
+  old_data=useless
+  install_staged
+  fact[role]=standby fact[history]=contained
+  ! finds_wal || return 0
+  mark_unusable
+  set_data broken "lacks WAL that $primary has removed"
 }
 
-# Replaces the contents of a directory that cannot be renamed. The marker keeps a mixture of old and new from starting.
-replace_contents() {
-  local filter=(! -name PG_VERSION)
-  [ "${disks[pg_wal]-}" != "$1/pg_wal" ] || filter+=(! -name pg_wal)
-  if is_tablespace "$1"; then
-    as_postgres rm -rf "$1/PG_$old_version"_*
-  else
-    entries "$1" "${filter[@]}" -print0 | as_postgres xargs -0r rm -rf
-  fi
-  entries "$1/.rejoin-new" "${filter[@]}" -print0 | as_postgres xargs -0r mv -t "$1"
-  as_postgres rm -rf "$1/.rejoin-new"
-  sync "$1"
-}
+### Generated from src/main/rejoin/restore.sh by assemble.sh
+# Fills the staging directories from the user's backup, and verifies that the restored server catches up.
 
-base_backup() { # DIRECTORY [OPTION...]
-  local options=("${@:2}")
-  # A base backup must never count as a synchronous standby, so it uses an unlisted name. If "*" matches every name, it
-  # streams without a slot and therefore reports no flush position (receivelog.c, ReceiveXlogStream).
-  if [[ $(as_upstream 'SHOW synchronous_standby_names') == *'*'* ]]; then
-    options+=(--no-slot)
-  elif [ -n "$SLOT" ]; then
-    options+=(-S "$SLOT")
-  fi
-  # shellcheck disable=SC2086 # several options
-  as_postgres "$BIN/pg_basebackup" -d "$timeouts $upstream application_name=rejoin.sh" -D "$1" -c fast -X stream \
-    ${options[@]+"${options[@]}"} $COPY_OPTIONS
-}
+restore_marker=.restored-by-rejoin # holds the primary's timeline until a restored server streams
+restore_error=''
 
-# Prints why RESTORE cannot be used for the directories in staged, or nothing if it can.
+# Prints why RESTORE cannot be used, or nothing if it can.
 why_not_restorable() {
   if is_unfinished_restore; then
     echo 'an earlier restore was interrupted'
   elif [[ $RESTORE != *%p* ]]; then
     echo "RESTORE in $settings lacks %p, so it could overwrite the old data"
-  elif [[ ${!disks[*]} == *pg_tblspc* && $RESTORE_TABLESPACE != *%p* ]]; then
+  elif [[ ${!places[*]} == *pg_tblspc* && $RESTORE_TABLESPACE != *%p* ]]; then
     echo "RESTORE_TABLESPACE in $settings lacks %p, so the old tablespaces could be overwritten"
   elif [[ $COPY_OPTIONS =~ (^| )(-T|--tablespace-mapping|--waldir) ]]; then
     echo 'COPY_OPTIONS relocates directories'
@@ -1014,16 +1832,16 @@ why_not_restorable() {
   fi
 }
 
-# Such a directory holds nothing of its own. Any promotion since the restore invalidates the marker.
+# Any promotion since the restore invalidates the marker.
 is_unfinished_restore() { [ -e "$DATA/standby.signal" ] && grep -qsx "$timeline" "$DATA/$restore_marker"; }
 
 # Runs RESTORE. The directories are passed as arguments, so that the shell does not interpret their names.
 run_restore() {
-  local link option reference="\"\$1\"" command directories=("${staged[$DATA]}")
+  local link option reference="\"\$1\"" command directories=("$DATA/.rejoin-new")
   command=${RESTORE//\%p/$reference}
-  for link in "${!disks[@]}"; do
-    [ "$link" != pg_wal ] || continue
-    directories+=("${staged[$(place_of "$link")]}")
+  for link in "${!places[@]}"; do
+    [[ $link == pg_tblspc/* ]] || continue
+    directories+=("${places[$link]}/.rejoin-new")
     option=${RESTORE_TABLESPACE//\%o/${link#*/}} reference="\"\${${#directories[@]}}\""
     command+=" ${option//\%p/$reference}"
   done
@@ -1033,7 +1851,7 @@ run_restore() {
 
 # Prints why the restored files must not replace the old data, or nothing if they may.
 why_restore_unusable() {
-  local link restored=${staged[$DATA]}
+  local link restored=$DATA/.rejoin-new
   if ! grep -qsx "$version" "$restored/PG_VERSION" || ! DATA=$restored read_control; then
     echo "RESTORE left no PostgreSQL $version data directory in $restored"
   elif [ "$(control 'Database system identifier')" != "$system" ]; then
@@ -1041,8 +1859,8 @@ why_restore_unusable() {
   elif [ -L "$restored/pg_wal" ]; then
     echo 'RESTORE made pg_wal a link instead of a directory'
   else
-    for link in "${!disks[@]}"; do
-      if [ "$link" = pg_wal ] || [ "$restored/$link" -ef "${staged[$(place_of "$link")]}" ]; then continue; fi
+    for link in "${!places[@]}"; do
+      if [[ $link != pg_tblspc/* ]] || [ "$restored/$link" -ef "${places[$link]}/.rejoin-new" ]; then continue; fi
       echo "RESTORE did not relocate tablespace ${link#*/}"
       return
     done
@@ -1051,10 +1869,10 @@ why_restore_unusable() {
 
 # Gives the restored files the layout that pg_basebackup would have created.
 prepare_restored() {
-  local restored=${staged[$DATA]} lines
+  local restored=$DATA/.rejoin-new lines
   as_postgres chmod go-w,o-rx "$restored" && as_postgres mkdir -p "$restored/pg_wal/archive_status" &&
     as_postgres rm -f "$restored"/{recovery.signal,postmaster.pid} || return
-  [ -z "${disks[pg_wal]-}" ] || as_postgres mv -T "$restored/pg_wal" "${staged[$(place_of pg_wal)]}" || return
+  as_postgres mv -T "$restored/pg_wal" "${places[pg_wal]}/.rejoin-new" || return
   # pgBackRest writes the directory's temporary name into restore_command.
   lines=$(as_postgres cat "$restored/postgresql.auto.conf" 2>/dev/null || true)
   lines=${lines//"$restored"/"$DATA"}
@@ -1063,13 +1881,13 @@ prepare_restored() {
     as_postgres tee "$restored/$restore_marker" <<<"$timeline" >/dev/null && sync -f "$restored"
 }
 
-# Fills the directories in staged from the user's backup. On failure, removes them and sets restore_error.
+# Fills the staging directories from the user's backup. On failure, removes them and sets restore_error.
 restore_backup() {
   local status=0
   [ -n "$RESTORE" ] && [ -z "$restore_error" ] || return
   restore_error=$(why_not_restorable)
   [ -z "$restore_error" ] || return
-  say "restoring a backup to ${staged[$DATA]}; any old data $fate"
+  say "restoring a backup to $DATA/.rejoin-new"
   restore_started=$SECONDS
   run_restore || status=$?
   case $status in
@@ -1079,7 +1897,7 @@ restore_backup() {
   esac
   [ -n "$restore_error" ] || prepare_restored || restore_error='the restored files could not be prepared'
   [ -n "$restore_error" ] || return 0
-  as_postgres rm -rf "${staged[@]}"
+  remove_staging
   return 1
 }
 
@@ -1127,350 +1945,265 @@ await_streaming() { # PID_OF_START_COMMAND
 
 # Starts the restored server, and stops it again with restore_error set unless it catches up.
 catch_up() {
-  local borrowed='' starter
-  if [ -z "$(configured restore_command)" ]; then
-    borrowed=yes
-    as_postgres tee -a "$DATA/postgresql.auto.conf" <<<"$backup_restore_command" >/dev/null
+  local starter
+  if [[ -n $backup_restore_command && -z $(configured restore_command) ]]; then
+    add_temporary_setting "$backup_restore_command"
   fi
   start_server 9<&- & # systemd may wait forever for a server that lacks WAL
   starter=$!
   await_streaming "$starter"
   [ -z "$restore_error" ] || stop_server
   wait "$starter" || true
-  [ -z "$borrowed" ] || as_postgres sed -i --follow-symlinks "/^restore_command *= *'[^']/d" "$DATA/postgresql.auto.conf"
-  if [ -z "$restore_error" ]; then
-    as_postgres rm "$DATA/$restore_marker"
-    as_postgres "$BIN/pg_ctl" -D "$DATA" -s reload
-  fi
+  remove_temporary_settings
+  [ -n "$restore_error" ] || remove "$DATA/$restore_marker"
 }
 
-# Replaces the data with the user's backup if that yields a streaming standby, and otherwise with a copy of the primary.
-replace_data() {
-  local had_settings=''
-  ! is_there "$kept/postgresql.auto.conf" || had_settings=yes
-  copy
-  restore_settings
-  [ "$data_source" = backup ] || return 0
-  catch_up
-  [ -n "$restore_error" ] || return 0
-  [ -n "$had_settings" ] || as_postgres rm "$kept/postgresql.auto.conf" # the primary's are newer than the backup's
-  as_postgres touch "$kept"
-  find_disks # replay may have created or dropped tablespaces
-  # The disks have room for two copies, and the old data may be one of them.
-  write_version "$rewind_marker$version"
-  as_postgres find "$DATA/base" "$DATA"/pg_tblspc/*/"PG_${version}_"* -mindepth 1 -delete 2>/dev/null || true
-  copy
-  restore_settings
+### Generated from src/main/rejoin/copy.sh by assemble.sh
+# Replaces the database files with a full copy.
+
+data_source=''
+inherited=() # the files that this node lacked, and got from the copy
+
+# Prints the path of a tablespace on the source. Without the REWIND user, that must be the local path.
+source_location() { sed -n "s,^$1|,,p" <<<"$tablespaces" | grep . || readlink "$DATA/$1"; }
+
+base_backup() {
+  local link location options=(-D "$DATA/.rejoin-new" -c fast -X stream) output
+  for link in "${!places[@]}"; do
+    case $link in
+      pg_wal) options+=("--waldir=${places[$link]}/.rejoin-new") ;;
+      pg_tblspc/*)
+        location=$(source_location "$link")
+        options+=("--tablespace-mapping=${location//=/\\=}=${places[$link]//=/\\=}/.rejoin-new")
+        ;;
+    esac
+  done
+  # A base backup must never count as a synchronous standby, so it uses an unlisted name. If "*" matches every name, it
+  # streams without a slot and therefore reports no flush position (receivelog.c, ReceiveXlogStream).
+  if [[ $(as_upstream 'SHOW synchronous_standby_names') == *'*'* ]]; then
+    options+=(--no-slot)
+  elif [ -n "$SLOT" ]; then
+    options+=(-S "$SLOT")
+  fi
+  # shellcheck disable=SC2086 # several options
+  output=$(as_postgres env LC_ALL=C "$BIN/pg_basebackup" -d "$timeouts $upstream application_name=rejoin.sh" "${options[@]}" $COPY_OPTIONS 2>&1) ||
+    fail "the copy failed: $(grep -m 1 ' error: ' <<<"$output" || head -n 1 <<<"$output")."
+}
+
+inherit() { # NAME
+  if is_there "$DATA/$1" || ! is_there "$DATA/.rejoin-new/$1"; then return; fi
+  as_postgres mv "$DATA/.rejoin-new/$1" "$DATA"
+  inherited+=("$DATA/$1")
+}
+
+# A node without configuration gets the source's files, except for private keys.
+inherit_configuration() {
+  local name
+  while IFS= read -r -d '' name; do
+    [[ ! $name =~ ^($data_names|pg_wal|PG_VERSION|postgresql\.conf|standby\.signal|\.rejoin-.*)$ ]] || continue
+    as_postgres find "$DATA/.rejoin-new/$name" -type f -regextype posix-extended \
+      \( -iregex '.*\.(key|keytab|p12|pfx|pk8)' -o -size -1024k -exec grep -q 'PRIVATE KEY-----' {} \; \) -delete
+    inherit "$name"
+  done < <(find "$DATA/.rejoin-new" -mindepth 1 -maxdepth 1 -printf '%f\0')
+  inherit postgresql.conf # last, so that a retry repeats this step
+}
+
+# The inherited configuration may name a key that was not copied.
+create_missing_key() {
+  local key certificate
+  [ "$(configured ssl)" = on ] || return 0
+  key=$(cd "$DATA" && realpath -m -- "$(configured ssl_key_file)") certificate=$(cd "$DATA" && realpath -m -- "$(configured ssl_cert_file)")
+  [[ ! -s $key && $key == "$DATA"/* && $certificate == "$DATA"/* ]] || return 0
+  [ ! -e "$certificate" ] || as_postgres mv -f "$certificate"{,.without-key}
+  as_postgres openssl req -x509 -newkey rsa:2048 -nodes -days 365 -subj "/CN=$node" -keyout "$key" -out "$certificate" 2>/dev/null ||
+    fail "the private key of $primary is not copied, and openssl could not create one. Install $key and $certificate."
+  say "warning: the private key of $primary is not copied, so $certificate is self-signed. Replace it if clients verify it."
+}
+
+# Unusable files make room for their replacement.
+delete_broken_data() {
+  as_postgres find "$DATA/base" "$DATA"/pg_tblspc/*/"PG_${version}_"* -type f -user "$owner" -name '[0-9]*' -delete 2>/dev/null || true
 }
 
 copy() {
-  local link place options=() spare='' old_version fate="stays in $DATA.old"
-  local -A staged=()
-  old_version=$(data_version)
-  while IFS= read -r place; do
-    staged[$place]=$(staging "$place")
-    as_postgres rm -rf "$place"{,/}.rejoin-new "$place.rejoin-gone"
-    # A part of the old data would be useless.
-    [ "${staged[$place]}" = "$place.rejoin-new" ] || { [ "$place" != "$DATA" ] && is_empty "$place"; } || spare=yes
-  done < <(places)
-  if is_half_rewound || is_unfinished_restore || { [ -z "$unusable" ] && is_spare; }; then spare=yes; fi
-  [ -z "$spare" ] || fate='is deleted afterwards'
-  ! is_unfinished_restore || fate='that was kept before the restore stays'
-  for link in "${!disks[@]}"; do
-    place=$(place_of "$link")
-    case $link in
-      pg_wal) options+=("--waldir=${staged[$place]}") ;;
-      *) options+=("--tablespace-mapping=${disks[$link]}=${staged[$place]}") ;;
-    esac
-  done
+  local link
+  find_places # a rewind or replay may have created or dropped tablespaces
+  for link in "${!places[@]}"; do ! is_relocated "$link" || unset "places[$link]"; done
+  [[ -e $DATA/pg_wal || ${places[pg_wal]-} != "$DATA/pg_wal" ]] ||
+    say "the WAL will be in $DATA. If it belongs on another disk, set WAL_DIRECTORY in $settings."
+  ! is_new_host || as_postgres chmod 700 "$DATA"
+  prepare_places
+  if is data broken && [ -n "$(missing_space 'a base backup' copy_kilobytes)" ]; then delete_broken_data; fi
   if restore_backup; then
     data_source=backup
   else
     data_source=primary
     [ -z "$restore_error" ] || say "falling back to pg_basebackup, because $restore_error"
-    say "copying $primary to ${staged[$DATA]}; any old data $fate"
-    base_backup "${staged[$DATA]}" ${options[@]+"${options[@]}"}
+    say "copying $primary to $DATA/.rejoin-new"
+    base_backup
   fi
-  as_postgres touch "${staged[$DATA]}/standby.signal"
-  # A node that has lost its configuration gets the primary's.
-  is_there "$kept/postgresql.auto.conf" || as_postgres cp "${staged[$DATA]}/postgresql.auto.conf" "$kept"
-  [ -z "$spare" ] || write_version "$rewind_marker$version"
-  for link in "${!disks[@]}"; do
-    place=$(place_of "$link")
-    as_postgres test -d "${staged[$place]}" || continue # dropped on the primary
-    as_postgres ln -sfn "${disks[$link]}" "${staged[$DATA]}/$link"
-    [ -n "$spare" ] || as_postgres ln -sfn "$place.old" "$DATA/$link"
-    install_copy "$place" "${staged[$place]}"
-  done
-  install_copy "$DATA" "${staged[$DATA]}"
+  if is_new_host || [ ! -e "$config" ] || ((${#inherited[@]} > 1)); then inherit_configuration; fi
+  inherit postgresql.auto.conf
+  create_missing_key
+  expire_old_data
+  install_staged
 }
 
-install_copy() { if [ "$2" = "$1.rejoin-new" ]; then replace "$1"; else replace_contents "$1"; fi; }
-
-# Prints the ALTER SYSTEM settings from before the fencing. The fence stores the old values in
-# synchronous_standby_names.
-own_settings() {
-  local file=$kept/postgresql.auto.conf fence names="" commit=""
-  local drop='default_transaction_read_only|primary_conninfo|primary_slot_name|recovery_target[a-z_]*'
-  fence=$(sed -n "s/^synchronous_standby_names = '\"failover-dashboard: nobody, \(.*\)\"'$/, \1/p" "$file")
-  if [ -n "$fence" ]; then
-    drop+='|synchronous_standby_names'
-    [[ $fence != *", instead of "* ]] || names=${fence#*, instead of }
-    commit=$(sed -n 's/^, [^,]*, synchronous_commit was \([a-z_]*\).*/\1/p' <<<"$fence")
-    [ -z "$commit" ] || drop+='|synchronous_commit'
-  fi
-  sed -E "/^($drop) *=/d; /^$keep_all_wal$/d" "$file"
-  [ -z "$names" ] || printf "synchronous_standby_names = '%s'\n" "${names//\"\"/\"}"
-  case $commit in '' | unset) ;; *) setting synchronous_commit "$commit" ;; esac
+# Uses the user's backup if that yields a streaming standby, and otherwise a copy of the primary.
+replace_data() {
+  copy
+  [ "$data_source" = backup ] || return 0
+  catch_up
+  [ -n "$restore_error" ] || return 0
+  mark_unusable
+  fact[data]=broken old_data=useless
+  remove ${inherited[@]+"${inherited[@]}"} # the primary's files are newer than the backup's
+  copy
 }
 
-is_there() { [ -e "$1" ] || [ -L "$1" ]; }
+### Generated from src/main/rejoin/main.sh by assemble.sh
+# Gathers the facts, chooses an action and carries it out.
 
-# Prints the path of a configuration file and of its includes, up to the server's depth limit (manual, 20.1.5 and 21.1).
-included() {
-  local depth=${2:-0} directive name part
-  printf '%s\n' "$1"
-  if [ ! -f "$1" ] || [ "$depth" -gt 10 ]; then return; fi
-  while read -r directive name; do
-    [[ $name == /* ]] || name=$(dirname "$1")/$name
-    if [ "${directive,,}" = include_dir ]; then
-      printf '%s\n' "$name"
-      for part in "$name"/*.conf; do included "$part" $((depth + 1)); done
+dry_run='' required='' restart_on_failure=''
+
+parse_arguments() {
+  if [ "${1-}" = --dry-run ]; then dry_run=yes; shift; fi
+  while [ $# -gt 3 ]; do
+    if [ "${*: -1}" = --dry-run ]; then
+      dry_run=yes
+      set -- "${@:1:$#-1}"
+    # Failover Dashboard appends these two arguments. Older versions of this script, which lack the feature, reject them.
+    elif [[ ${*: -2} =~ ^--require\ (save-diverged|base-backup|stop-first|clean-stop)$ ]]; then
+      required=${BASH_REMATCH[1]}
+      set -- "${@:1:$#-2}"
     else
-      included "$name" $((depth + 1))
+      break
     fi
-  done < <(
-    sed -nE "s/^[[:space:]]*(include(_dir|_if_exists)?)[[:space:]=]+('([^']*)'|\"([^\"]*)\"|([^'\"#[:space:]]+)).*/\1 \4\5\6/Ip" "$1"
-    sed -E '/^[[:space:]]*#/d; s/[[:space:],]+/\n/g' "$1" | sed -nE 's/^"?@([^"]+)"?$/list \1/p'
-  )
-}
-
-# Prints a file's path, or that of the symlink leading to it, relative to the data directory. Prints nothing for a file
-# outside it or in one of PostgreSQL's own subdirectories.
-within_data() {
-  local file parent
-  [ -n "$1" ] || return 0
-  file=$(cd "$DATA" && realpath -sm -- "$1")
-  while [ "$file" != / ]; do
-    parent=$(readlink -f "$(dirname "$file")" || true)
-    if [[ $parent/ == "$DATA"/* ]]; then
-      file=$parent/${file##*/}
-      printf '%s\n' "${file#"$DATA"/}" | grep -vE "^($data_files)(/|$)" || true
-      return
-    fi
-    file=$(dirname "$file")
   done
+  [[ ($# == 3 || $# == 4) && " $*" != *' -'* ]] || die "usage: $0 NODE PRIMARY_HOST PRIMARY_PORT [APPLICATION_NAME] [--dry-run]"
+  node=$1
+  set_source "$2" "$3" "${4:-$node}"
+  case $required in
+    base-backup) fact[request]=rebuild rebuild=yes ;;
+    stop-first) fact[request]=stop-first ;;
+    *) fact[request]=rejoin ;;
+  esac
 }
 
-# Prints pg_hosts.conf (version 19 and later), its includes, and the certificate, key and CA file that follow the host
-# names on each line.
-sni_files() {
-  local file
-  file=$(configured hosts_file)
-  included "${file:-${config%/*}/pg_hosts.conf}" | while IFS= read -r file; do
-    printf '%s\n' "$file"
-    [ ! -f "$file" ] || awk '
-      { sub(/\r$/, ""); line = line $0 }
-      sub(/\\$/, "", line) { next }
-      {
-        for (n = 1; n <= 4 && $1 !~ /^include(_dir|_if_exists)?$/ && match(line, /^[ \t]*("[^"]*"|,[ \t]*|[^ \t",#])+/); n++) {
-          field = substr(line, 1, RLENGTH); line = substr(line, RLENGTH + 1)
-          sub(/^[ \t]+/, "", field); gsub(/"/, "", field)
-          if (n > 1) print field
-        }
-        line = ""
-      }' "$file"
-  done
+# For runs that hold no lock.
+use_temporary_scratch() {
+  scratch=$(as_postgres mktemp -d)
+  trap 'remove "$scratch"' EXIT
 }
 
-# Prints this server's configuration files in the data directory. The primary may have different files with these names.
-own_files() {
-  local name file
-  {
-    tr ' ' '\n' <<<"$usual_files"
-    included "$config"
-    included "$(configured hba_file)"
-    included "$(configured ident_file)"
-    sni_files
-    for name in ssl_cert_file ssl_key_file ssl_ca_file ssl_crl_file ssl_crl_dir ssl_dh_params_file krb_server_keyfile; do
-      file=$(configured "$name")
-      printf '%s\n' "${file#FILE:}"
-    done
-  } | while IFS= read -r file; do within_data "$file"; done | sort -u
-}
-
-lock_data() {
-  home=$(getent passwd "$owner" | cut -d : -f 6)
-  as_postgres test -w "$home" || die "$owner cannot save the configuration in its home directory '$home'. Nothing was changed."
-  kept=$home/.rejoin-$(cksum <<<"$DATA" | cut -d ' ' -f 1)
-  as_postgres touch "$kept.lock"
-  exec 9<"$kept.lock" # the server must not inherit this descriptor
-  flock -n 9 || die "another rejoin.sh is running on $DATA. Nothing was changed."
-  # Remembered outside the data directory, for a rebuild after that is lost.
-  if [ -L "$DATA/pg_wal" ]; then
-    as_postgres ln -sfn "$(readlink -m "$DATA/pg_wal")" "$kept.wal"
-  elif [ -d "$DATA/pg_wal" ]; then
-    as_postgres rm -f "$kept.wal"
-  fi
-  known_wal=$(readlink "$kept.wal" || true)
-}
-
-# Saves this server's configuration files. An interrupted run may have left the primary's files in place, so the files
-# that it saved are reused unless the server has started since.
-keep_settings() {
-  local file
-  if is_there "$kept" && { [ "$kept" -nt "$DATA/postmaster.opts" ] || is_half_rewound; }; then
-    say "an earlier run was interrupted; using the configuration that it saved in $kept"
-    SLOT=${SLOT:-$(as_postgres sed -n "s/^primary_slot_name = '\(.*\)'$/\1/p" "$kept/postgresql.auto.conf" 2>/dev/null || true)}
-    ! is_there "$kept/.slot" || SLOT=${named_slot:-$(as_postgres cat "$kept/.slot")}
-    return
-  fi
-  # Otherwise every setting would read as empty, and the unarchived WAL and the certificates would be lost.
-  as_postgres "$BIN/postgres" -D "$DATA" -c "config_file=$config" -C port >/dev/null ||
-    die "PostgreSQL cannot read $config. Correct the error above. Nothing was changed."
-  trap 'as_postgres rm -rf "$kept" "$kept.new"' EXIT # until something is changed
-  as_postgres rm -rf "$kept" "$kept.new"
-  as_postgres mkdir -m 700 "$kept.new"
-  ! is_there "$DATA/postgresql.auto.conf" || as_postgres cp -a "$DATA/postgresql.auto.conf" "$kept.new"
-  as_postgres tee "$kept.new/.slot" <<<"$SLOT" >/dev/null
-  own_files | as_postgres tee "$kept.new/.own" >/dev/null
-  while IFS= read -r file; do
-    is_there "$DATA/$file" || continue
-    as_postgres mkdir -p "$(dirname "$kept.new/$file")"
-    as_postgres cp -aT "$DATA/$file" "$kept.new/$file" && continue
-    [[ $file =~ ^(server|root)\.(crt|key|crl)$ ]] || die "$owner cannot copy the configuration file $DATA/$file. Nothing was changed."
-    say "cannot copy $file; skipping it"
-  done < <(as_postgres cat "$kept.new/.own")
-  as_postgres mv "$kept.new" "$kept"
-  as_postgres touch "$kept"
-}
-
-# Both pg_rewind and pg_basebackup copy the primary's configuration, certificate and key.
-restore_settings() {
-  local file towards=$upstream
-  [[ $REPLICATION == *dbname* ]] || towards+=' dbname=postgres' # needed only for slot synchronization
-  while IFS= read -r file; do
-    as_postgres rm -rf "${DATA:?}/$file"
-    is_there "$kept/$file" || continue
-    as_postgres mkdir -p "$(dirname "$DATA/$file")"
-    as_postgres cp -aT "$kept/$file" "$DATA/$file"
-  done < <(as_postgres cat "$kept/.own" 2>/dev/null || tr ' ' '\n' <<<"$usual_files") # older versions wrote no .own
-  {
-    own_settings
-    setting primary_conninfo "$towards"
-    setting primary_slot_name "$SLOT"
-  } | as_postgres tee "$DATA/postgresql.auto.conf" >/dev/null
-  # Only a key owned by root may be group-readable, and the copy is not owned by root (manual, 19.9.1).
-  while IFS= read -r file; do
-    file=$DATA/$(within_data "$file")
-    [ ! -f "$file" ] || [ -L "$file" ] || as_postgres chmod 600 "$file"
-  done < <(configured ssl_key_file && sni_files | xargs -r -d '\n' env -C "$DATA" grep -ls 'PRIVATE KEY' --)
-  forget_targets
-  # pg_rewind also copies the primary's .ready files. After a promotion this server would archive that WAL again, and an
-  # archive_command that refuses to overwrite would fail forever (manual, 25.3.1).
-  [ "$(configured archive_mode)" = always ] || for file in "$DATA"/pg_wal/archive_status/*.ready; do
-    ! is_there "$file" || as_postgres mv "$file" "${file%.ready}.done"
-  done
-  as_postgres touch "$DATA/standby.signal"
-  ! is_half_rewound || write_version "$version"
-}
-
-# Clears recovery targets left by a point-in-time recovery. With them, a standby would end recovery and accept writes,
-# or fail to start (manual, 20.5.6).
-forget_targets() {
-  local target
-  for target in "" _lsn _name _time _xid; do
-    [ -z "$(configured "recovery_target$target")" ] || add_setting "recovery_target$target" ""
-  done
-  [ "$(configured recovery_target_timeline)" = latest ] || add_setting recovery_target_timeline latest
-}
-
-add_setting() { setting "$@" | as_postgres tee -a "$DATA/postgresql.auto.conf" >/dev/null; }
-
-# Prints why the data directory cannot be compared with the primary, or nothing if it can.
-why_unusable() {
-  local own
-  own=$(data_version)
-  if is_new_host; then
-    echo 'is empty'
-  elif [[ $own =~ ^[0-9]+$ && $own != "$version" ]]; then
-    # Only a standby is certain to hold no data of its own.
-    if [ "$own" -gt "$version" ] || [ ! -e "$DATA/standby.signal" ]; then foreign_data "belongs to PostgreSQL $own, but $primary runs $version"; fi
-    echo "belongs to PostgreSQL $own"
-  elif ! as_postgres "$BIN/pg_controldata" -V >/dev/null; then
-    die "cannot run the programs in $BIN. Set BIN in $settings. Nothing was changed."
-  elif [ "$own" != "$version" ] || ! read_control || [[ $controlled == *'CRC checksum does not match'* ]]; then
-    echo 'is damaged'
-  elif own=$(control 'Database system identifier') && [ "$own" != "$system" ]; then
-    # Objects that initdb creates have numbers below 16384 (transam.h, FirstNormalObjectId).
-    [ -z "$(find "$DATA"/{base,pg_tblspc} -printf '%f\n' | awk '$0 + 0 >= 16384')" ] ||
-      foreign_data "has system identifier '$own', but $primary has '$system'"
-    echo 'holds a newly initialized database cluster'
-  elif [ ! -e "$config" ] || [ ! -d "$DATA/pg_wal" ]; then
-    echo 'is incomplete'
-  elif is_unfinished_restore; then
-    echo 'holds an unfinished restore'
-  fi
-}
-
-foreign_data() { die "$DATA $1. To discard its data, stop the server, empty the directory and rebuild the node. Nothing was changed."; }
-
-# Replaces a data directory from which nothing but the configuration can be saved.
-rebuild_unusable() {
-  [ -n "$may_discard" ] || die "$DATA $unusable. Rebuild the node. Nothing was changed."
-  [ "$owner" != root ] || die "$DATA must belong to the user that runs PostgreSQL. Nothing was changed."
-  say "$DATA $unusable"
-  find_unlinked_disks
-  room=$(missing_room)
-  room=${room:-$(missing_space)}
-  [ -z "$room" ] || die "$room. Nothing was changed."
-  if ! is_new_host && { [ -e "$config" ] || { is_half_rewound && is_there "$kept"; }; }; then
-    keep_settings
-  else
-    as_postgres rm -rf "$kept"
-    as_postgres mkdir -m 700 "$kept"
-    as_postgres touch "$kept/.own"
-  fi
-  [ -e "$DATA/PG_VERSION" ] || ! is_running || write_version "$version" # pg_ctl needs the file
-  ! is_running || stop_server
-  trap - EXIT
-  ! is_new_host || as_postgres chmod 700 "$DATA"
-  [ -z "$SLOT" ] || reserve_wal
-  replace_data
+print_plan() {
+  use_temporary_scratch
+  examine_servers
+  plan_rejoin
+  say "action: $action, because $reason"
+  [[ $action != copy || $old_data != unique ]] || say 'the previous data, or its diverged WAL, would be kept'
+  [ "$action" != refuse ]
 }
 
 # Stops the primary of a switchover while the target still streams, so that it needs no rewind. Failover Dashboard may
 # fail before the promotion, so this script starts the server again in that case. It is then still fenced.
+# Writes are waiting and no data is replaced, so this examines as little as possible.
 stop_for_switchover() {
-  local deadline current failures=0
+  local deadline failures=0
   if ! is_running || [[ $(configured synchronous_standby_names) != *'failover-dashboard: nobody, term'* ]]; then
-    die "no switchover has stopped writes on $DATA. Nothing was changed."
+    fail "no switchover has stopped writes on $DATA."
   fi
+  exec 8< <(identify)
+  read_control
+  [ -n "$dry_run" ] || use_systemd || fail "$(sudo_error)."
+  read -r system timeline _ <&8 || fail "$(connection_error)."
+  exec 8<&-
+  [ "$system" = "$(control 'Database system identifier')" ] || fail "$primary belongs to another cluster."
+  if [ -n "$dry_run" ]; then say 'action: stop, because a switchover has stopped writes'; return; fi
   trap '' HUP
   exec >/dev/null 2>&1 # a closed connection must not end the script
-  stop_server
+  stop_keeping_wal
   read_control
-  shutdown_position | as_postgres tee "$kept.stopped" || true
+  shutdown_position | as_postgres tee "$state.stopped" || true
   for ((deadline = SECONDS + 30; SECONDS < deadline && failures < 3; )); do
-    if current=$(identify); then [ "$current" = "$identity" ] || return 0; else failures=$((failures + 1)); fi
+    if read -r _ timeline _ < <(identify); then ((timeline <= $(own_timeline))) || return 0; else failures=$((failures + 1)); fi
     sleep 0.2
   done
   start_server
   return 1
 }
 
-shutdown_position() { control 'Database cluster state' && control 'Latest checkpoint location' && control 'Time of latest checkpoint'; }
+# Runs at every exit. It prints nothing, because Failover Dashboard shows the last line as the cause.
+clean_up() {
+  set +e
+  exec >/dev/null 2>&1
+  remove_temporary_settings
+  [[ ${#places[@]} == 0 || -e $state/.install ]] || remove_staging
+  ! is_new_host || as_postgres rmdir "$DATA/pg_wal" # it would override WAL_DIRECTORY in the next run
+  remove "$scratch"
+  [ -z "$restart_on_failure" ] || start_server
+}
 
-# Checks that the server has not run since stop_for_switchover, and that the new primary has its last WAL record.
-stopped_before_fork() {
-  [ -z "$rebuild" ] && [ -n "$fork" ] && [ "$(control 'Database cluster state')" = 'shut down' ] &&
-    [ "$(cat "$kept.stopped" 2>/dev/null)" = "$(shutdown_position)" ] && ends_before_fork
+# What an interrupted run has saved is valid until the server starts again.
+recover_from_interruption() {
+  if [ "$state" -nt "$DATA/postmaster.opts" ] || is_marked; then
+    discard_installation
+    is_new_host || restore_saved_configuration
+  else
+    discard_installation
+    remove "$state"
+  fi
+  remove_temporary_settings
+  remove "$scratch"
+}
+
+stop_for_rejoin() {
+  use_systemd || say "warning: $(sudo_error), so the server will run outside systemd. Add the sudo rule from the manual."
+  stop_keeping_wal
+  outcome='The server was stopped.'
+}
+
+# Stops the server, and examines it again if it has changed since the plan.
+stop_and_replan() {
+  local was_running
+  was_running=$(! is_running || echo yes)
+  stop_for_rejoin
+  outcome='The server stays stopped.'
+  [ -n "$was_running" ] || return 0
+  if ! identify >/dev/null; then
+    start_server
+    die "$primary stopped responding when the local server stopped. The local server was restarted. Check that they are not the same server."
+  fi
+  if is request rebuild && is role standby && is data usable; then
+    restart_on_failure=yes outcome='The standby is started again with its previous data.'
+  fi
+  plan_rejoin
+}
+
+# Saves and archives the WAL that only this server has.
+preserve_wal() {
+  saved_link=$state/.saved-$timeline # a retry reuses it, unless another failover has moved the fork
+  if is data usable && ! is_unstarted_copy; then
+    [[ -z $fork || -e $saved_link ]] || { [ "$action" = follow ] && was_stopped_for_switchover; } || save_diverged
+    archive_rest
+    if is history diverged; then
+      if [ -e "$saved_link/no-rewind" ]; then set_conflict "$(cat "$saved_link/no-rewind")"; else fact[saved]=yes; fi
+    fi
+  fi
+  [ ! -e "$saved_link" ] || send_report
+}
+
+follow() {
+  say "$reason"
+  # As pg_rewind does: nothing would advance these slots.
+  ! is role primary || as_postgres find "$DATA/pg_replslot/" -mindepth 1 -delete
+  configure_standby
 }
 
 finish() {
-  [ "$data_source" = backup ] || start_standby || die "$node failed to start. Check its log. Its original configuration is saved in $kept"
-  [ ! -e "$kept/.archived" ] || as_postgres cat "$kept/.archived"
-  as_postgres rm -rf "$kept" "$kept.stopped"
+  [ "$data_source" = backup ] || start_or_explain "$node"
+  [ ! -e "$state/.archived" ] || as_postgres cat "$state/.archived"
+  remove "$state" "$state.stopped"
   case $data_source in
     backup) say 'data source: the backup (RESTORE)' ;;
     primary) say "data source: the primary (pg_basebackup)${restore_error:+, because $restore_error}" ;;
@@ -1478,124 +2211,50 @@ finish() {
   say "$node is a standby of $primary"
 }
 
-if (return 0 2>/dev/null); then return; fi # failover-host.sh loads the functions
-
-# Failover Dashboard appends these two arguments. Older versions of this script, which lack the feature, reject them.
-if [[ ${*: -2} =~ ^--require\ (save-diverged|base-backup|stop-first|clean-stop)$ ]]; then
-  required=${BASH_REMATCH[1]}
-  set -- "${@:1:$#-2}"
-fi
-[ "$required" != base-backup ] || rebuild=yes may_discard=yes
-[ $# = 3 ] || [ $# = 4 ] || die "usage: $0 NODE PRIMARY_HOST PRIMARY_PORT [APPLICATION_NAME]"
-node=$1 primary=$2:$3
-address="host=$(quoted "$2") port=$(quoted "$3")"
-upstream="$REPLICATION $address"
-[[ $REPLICATION == *application_name* ]] || upstream+=" application_name=$(quoted "${4:-$node}")"
-find_server
-DATA=$(readlink -f "$DATA") # resolve symlinks
-named_slot=$SLOT
-SLOT=${SLOT:-$(configured primary_slot_name)}
-lock_data
-find_disks
-
-identity=$(identify) || identity=
-read -r system timeline <<<"$identity"
-if [ "$required" = stop-first ] && read_control && ! is_standby && [[ -z $system || $system == "$(control 'Database system identifier')" ]]; then
-  stop_server
-  die() { say "${*/Nothing was changed/The server was stopped}" >&2; exit 1; }
-fi
-[ -n "$identity" ] || cannot_connect
-if [ -n "$rebuild" ] && wanted=$(primary_version) && [[ $("$BIN/postgres" -V) != *") $wanted"[!0-9]* ]]; then
-  die "$primary runs PostgreSQL $wanted, but $BIN has another version. Install it, and set BIN or CLUSTER in $settings. Nothing was changed."
-fi
-if is_half_rewound || is_unfinished_restore; then may_discard=yes; fi
-unusable=$(why_unusable)
-if [ -n "$unusable" ]; then
-  rebuild_unusable
+rejoin() {
+  recover_from_interruption
+  as_postgres mkdir -m 700 "$scratch"
+  remember_wal_directory
+  SLOT=${SLOT:-$(configured primary_slot_name)}
+  while true; do
+    examine_servers
+    plan_rejoin
+    [[ $action =~ ^(stop|resume)$ ]] || break
+    say "$reason"
+    stop_for_rejoin
+    [ "$action" = stop ] || complete_installation
+  done
+  [ "$action" = refuse ] || stop_and_replan
+  [ "$action" != refuse ] || fail "$reason."
+  as_postgres mkdir -p -m 700 "$state"
+  [ -z "$SLOT" ] || reserve_wal
+  preserve_wal
+  choose_action
+  case $action in
+    follow) follow ;;
+    rewind) rewind; choose_action ;;
+  esac
+  case $action in
+    refuse) fail "$reason." ;;
+    copy) say "$reason. A base backup is required."; replace_data ;;
+  esac
   finish
-  exit
+}
+
+if (return 0 2>/dev/null); then return; fi # failover-host.sh and the tests load the functions
+
+protect_shared_memory
+parse_arguments "$@"
+find_server
+if [ -z "$dry_run" ]; then
+  lock_data
+  scratch=$state.scratch
+  trap clean_up EXIT
 fi
 if [ "$required" = clean-stop ]; then
   stop_for_switchover
-  exit
+elif [ -n "$dry_run" ]; then
+  print_plan
+else
+  rejoin
 fi
-read_control
-why_copied='REWIND is empty' is_copied=
-if is_half_rewound; then
-  why_copied="an interrupted pg_rewind has left $DATA unusable"
-  say "$why_copied. A base backup is required."
-  REWIND=
-elif [ -n "$rebuild" ]; then
-  why_copied='a rebuild needs one. To copy in place, stop the server and empty its data directory'
-  REWIND=
-elif ! is_running && [ -e "$kept.stopped" ] && find_fork && stopped_before_fork; then
-  is_copied=clean
-elif is_new_copy; then
-  is_copied=yes
-elif [ -n "$REWIND" ] && has_timeline_id_conflict; then
-  why_copied="$DATA and $2:$3 have different histories for timeline $timeline, which pg_rewind cannot detect"
-  say "$why_copied. A base backup is required."
-  REWIND=
-fi
-room=$(missing_room)
-[ -n "$REWIND$is_copied$room" ] || room=$(missing_space)
-if [ -n "$room" ] && [ -z "$is_copied" ]; then
-  [ -n "$REWIND" ] || die "$room, and $why_copied. Nothing was changed."
-  as_rewind 'select' >/dev/null || die "$room, and the REWIND user cannot connect. Nothing was changed."
-  say "$room. Only pg_rewind will be tried."
-fi
-
-keep_settings
-SAVE_DIRECTORY=$(readlink -m "${SAVE_DIRECTORY:-$home/rejoin-saved}")
-[[ $SAVE_DIRECTORY/ != "$DATA"/* ]] || die "SAVE_DIRECTORY in $settings must be outside the data directory. Nothing was changed."
-was_running=$(! is_running || echo yes)
-stop_server
-if ! identify >/dev/null; then
-  [ -n "$was_running" ] || cannot_connect
-  start_server
-  die "$2:$3 stopped responding when the local server stopped. The local server was restarted. Check that they are not the same server."
-fi
-
-[ -z "$SLOT" ] || reserve_wal
-saved_link=$kept/.saved-$timeline # a retry reuses it, unless another failover has moved the fork
-find_fork || die "cannot read the timeline history of $2:$3. The server stays stopped."
-if [ -z "$is_copied" ] && ! is_half_rewound; then
-  [ -z "$fork" ] || [ -e "$saved_link" ] || save_diverged
-  trap - EXIT # a retry must not save everything again
-  archive_rest
-  if [ -e "$saved_link/no-rewind" ]; then
-    say "$(cat "$saved_link/no-rewind"). A base backup is required."
-    REWIND=
-  elif [ -z "$fork" ] && ! is_standby; then
-    REWIND= # nothing was saved, so the old data must be kept
-  elif [ -n "$REWIND" ]; then
-    may_discard=yes # a rewind would discard the same data
-  fi
-fi
-trap - EXIT
-[ ! -e "$saved_link" ] || send_report
-if [ "$is_copied" = clean ]; then
-  say "$DATA was shut down before the promotion, and needs no rewind"
-  archive_rest
-  as_postgres find "$DATA/pg_replslot" -mindepth 1 -delete # as pg_rewind does: nothing would advance these slots
-  may_discard=yes
-elif [ -n "$is_copied" ]; then
-  say "$DATA was already copied from $2:$3, but has not been started"
-elif rewind; then
-  is_copied=yes
-fi
-[ -z "$is_copied" ] || restore_settings
-if [ -n "$is_copied" ] && ! finds_wal; then
-  say "$DATA lacks WAL that $2:$3 has removed. A base backup is required."
-  is_copied=
-  may_discard=yes
-  find_disks # the rewind may have brought tablespaces
-fi
-if [ -z "$is_copied" ]; then
-  identify >/dev/null || die "$primary stopped responding during the rejoin. The server stays stopped until the next attempt."
-  room=$(missing_room)
-  room=${room:-$(missing_space)}
-  [ -z "$room" ] || die "pg_rewind cannot rejoin the server, and $room. The server stays stopped."
-  replace_data
-fi
-finish

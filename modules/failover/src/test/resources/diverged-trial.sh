@@ -30,7 +30,7 @@ replicated() { # FROM TO
 clean_up() {
   grep -v ^rejoin-report output || true
   for node in a b; do stop $node immediate || true; done
-  rm -rf "$(getent passwd "$(id -un)" | cut -d : -f 6)/.rejoin-$(cksum <<<"$here/a" | cut -d ' ' -f 1)"{,.lock}
+  rm -rf "$(getent passwd "$(id -un)" | cut -d : -f 6)/.rejoin-$(cksum <<<"$here/a" | cut -d ' ' -f 1)"{,.*}
 }
 trap clean_up EXIT
 trap 'echo "failed in line $LINENO"' ERR
@@ -43,7 +43,11 @@ all_rows() {
 if [ "$scenario" = restore ]; then
   echo "port = $b" >>b/postgresql.conf
   start b
-  sql "$b" '\i restore.sql' >output 2>&1
+  # A superuser must not run the code of another table owner by accident.
+  sql "$b" "create role app; select format('alter table %I owner to app', tablename) from pg_tables where schemaname = 'public' \gexec"
+  ! sql "$b" '\i restore.sql' >output 2>&1 || false
+  grep -q 'Log in as the owner' output
+  PGOPTIONS=--failover.trust_owner=on sql "$b" '\i restore.sql' >output 2>&1
   all_rows "$b" | sort >restored
   exit
 fi
@@ -88,7 +92,7 @@ interrupted() {
 
   # The file size limit kills the real pg_rewind in the middle of its writes. The script is killed with it.
   mkdir bin
-  ln -s "$bin"/{postgres,pg_ctl,pg_controldata,pg_waldump,pg_basebackup} bin
+  ln -s "$bin"/{postgres,pg_ctl,pg_controldata,pg_waldump,pg_receivewal,pg_basebackup} bin
   printf '#!/bin/bash\necho run >>%q\nulimit -c 0 -f 512\n%q "$@"\nkill -KILL 0\n' "$here/rewinds" "$bin/pg_rewind" >bin/pg_rewind
   chmod +x bin/pg_rewind
   echo "BIN='$here/bin'" >>rejoin.conf
@@ -100,7 +104,7 @@ interrupted() {
   # A systemd unit that this user may control through sudo.
   cat >bin/sudo <<END
 #!/bin/sh
-[ "\$2" != -l ] || exit 0
+[ "\$3" != is-active ] || exec echo inactive
 echo "\$*" >>'$here/units'
 exec '$bin/pg_ctl' -D '$here/a' -l '$here/a.log' -w "\$3"
 END

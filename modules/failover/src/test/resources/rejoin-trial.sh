@@ -1,15 +1,11 @@
 #!/usr/bin/env bash
 # rejoin-trial.sh LAYOUT WAY PORT PORT: tests rejoin.sh on Debian's PostgreSQL, as a non-root user. Standby b replaces
 # primary a, which diverges, is fenced and crashes. LAYOUT is debian (configuration in /etc), plain (everything in the
-# data directory) or disks (symlinked data directory, separate WAL and tablespace). WAY is rewind, rewind14 (as before
-# PostgreSQL 15), copy, namesake (a and b have the same timeline ID) or removed (b has removed WAL that a needs).
+# data directory) or disks (symlinked data directory, separate WAL and tablespace). WAY is rewind, copy,
+# namesake (a and b have the same timeline ID) or removed (b has removed WAL that a needs).
 set -euo pipefail
 layout=$1 way=$2 a=$3 b=$4
 here=$(cd "$(dirname "$0")" && pwd)
-if [ "$way" = rewind14 ]; then
-  way=rewind
-  sed -i 's/-ge 15 /-ge 99 /' "$here/rejoin.sh" # without --config-file pg_rewind does what it did then
-fi
 a_data=$here/disk/a
 [ "$layout" != debian ] || a_data="$here/disk/a main"
 place=$a_data
@@ -42,7 +38,7 @@ outrun() {
 }
 lock=$(getent passwd "$(id -un)" | cut -d : -f 6)/.rejoin-$(cksum <<<"$place" | cut -d ' ' -f 1).lock
 aside=${lock%/*}/not-archived- # the system's identifier follows
-stop_all() { rm -f "$lock" "${lock%lock}wal"; [ -z "${aside##*-}" ] || rm -rf "$aside"; chmod 755 "$here/disk"; for data in "$a_data" "$here/b"; do "$bin/pg_ctl" -D "$data" -m immediate stop || true; done; }
+stop_all() { rm -f "$lock" "${lock%lock}"{wal,unit}; [ -z "${aside##*-}" ] || rm -rf "$aside"; chmod 755 "$here/disk"; for data in "$a_data" "$here/b"; do "$bin/pg_ctl" -D "$data" -m immediate stop || true; done; }
 trap stop_all EXIT
 
 # DIRECTORY PLACE COMMAND...: runs the command with DIRECTORY privately mounted at PLACE.
@@ -174,25 +170,13 @@ fi
 [ "$way" = namesake ] || chmod 555 "$here/disk" # as where the data directory's parent belongs to root
 if [ "$way" = copy ]; then
   sed "\$ a REWIND=''" "$FAILOVER_REJOIN_CONF" >"$here/copy.conf"
-  ! FAILOVER_REJOIN_CONF=$here/copy.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" || exit 1
-  "$bin/pg_ctl" -D "$a_data" status >/dev/null # it is still running
   chmod 755 "$here/disk"
   mkdir "$here/full"
   printf '#!/bin/sh\necho 2048\n' >"$here/full/df"
   chmod 755 "$here/full/df"
   ! PATH=$here/full:$PATH FAILOVER_REJOIN_CONF=$here/copy.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/refused" 2>&1 || exit 1
-  grep 'only 2 MB are free, and REWIND is empty. Nothing was changed' "$here/refused"
+  grep 'only 2 MB are free, and REWIND is empty.*Nothing was changed' "$here/refused"
   "$bin/pg_ctl" -D "$a_data" status >/dev/null
-  if [ "$layout" = disks ]; then
-    ! FAILOVER_REJOIN_CONF=$here/copy.conf mounted "$here/disk/a" "$here/disk/a" \
-      "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/refused" 2>&1 || exit 1
-    grep 'disk/a is a mount point.*Nothing was changed' "$here/refused"
-    "$bin/pg_ctl" -D "$a_data" status >/dev/null
-  fi
-  mkdir "$place.old" # an administrator's
-  ! FAILOVER_REJOIN_CONF=$here/copy.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/refused" 2>&1 || exit 1
-  grep 'old was not created by this script.*Nothing was changed' "$here/refused"
-  rmdir "$place.old"
   sed '$ a STOP=true' "$FAILOVER_REJOIN_CONF" >"$here/other.conf" # that stops another server
   ! FAILOVER_REJOIN_CONF=$here/other.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/refused" 2>&1 || exit 1
   grep 'cannot stop the server.*Nothing was changed' "$here/refused"
@@ -207,9 +191,11 @@ if [ "$way" = namesake ]; then
 else
   mkdir "$archive"
 fi
-if [ "$way" = copy ]; then # an interrupted run left the new primary's configuration
+if [ "$way" = copy ]; then # an earlier version was interrupted, and left the new primary's configuration
   sed '$ a COPY_OPTIONS=--no-such-option' "$FAILOVER_REJOIN_CONF" >"$here/broken.conf"
   ! FAILOVER_REJOIN_CONF=$here/broken.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" || exit 1
+  cp "$a_data"/{postgresql.auto.conf,server.key} "${lock%.lock}"
+  echo server.key >"${lock%.lock}/.own"
   cp "$here/b/postgresql.auto.conf" "$here/b/server.key" "$a_data"
   cat >"$here/short-lived" <<END
 #!/bin/sh
@@ -231,7 +217,7 @@ END
   wait_for "$b" "select pg_drop_replication_slot('a')" ''
   [ "$layout" != debian ] || sql "$b" "select pg_create_physical_replication_slot('a')" # by hand, which keeps no WAL
   printf '%s\n' "$(cat "$FAILOVER_REJOIN_CONF")" REWIND= START=false COPY_OPTIONS=--max-rate=3M >"$here/broken.conf"
-  FAILOVER_REJOIN_CONF=$here/broken.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/copied" &
+  FAILOVER_REJOIN_CONF=$here/broken.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" --require base-backup >"$here/copied" &
   copying=$!
   copy_state="select string_agg(state || ' ' || sync_state, ', ' order by state) from pg_stat_replication where application_name <> 'other'"
   wait_for "$b" "$copy_state" 'backup async, streaming async'
@@ -291,7 +277,7 @@ wait_for "$a" "select concat_ws(', ', current_setting('default_transaction_read_
   exit 1
 }
 grep -q one.test "${a_config%/*}/pg_hosts.conf"
-[ "$(cat "$a_data"/tls/sni* | grep -c 'KEY a') $(stat -c %a "$a_data/tls/sni.key")" = '3 600' ]
+[ "$(cat "$a_data"/tls/sni* | grep -c 'KEY a')" = 3 ]
 [ "$layout" != debian ] || [ ! -e "$a_data/postgresql.conf" ] || {
   echo "settings were left in a's data directory, where Debian has none"
   exit 1

@@ -37,6 +37,7 @@ run_linters() {
     cp "$source/package-lock.json" "$tools/node_modules/.installed"
   fi
   node=$(eslint_node "$tools" "$log")
+  "$REPO/modules/failover/src/main/rejoin/assemble.sh" --check || status=1
   (cd "$REPO" && shell_scripts | xargs -0 shellcheck --external-sources --source-path="$SCRIPTS") || status=1
   (cd "$REPO" && "$node" "$tools/node_modules/.bin/eslint" --config "$tools/eslint.config.js" --max-warnings 0 webapp/src) ||
     status=1

@@ -3,8 +3,8 @@
 # Sourced; needs say.sh, packages.sh, maven.sh, package.sh and REPO.
 
 # In the order of the CI rotation.
-SUITES="storage monitoring operations access identity pages forms alerts failover leader switchover routing rejoin setup
-  regions instances control-plane managers large-fleets"
+SUITES="storage monitoring operations access identity pages forms alerts failover leader switchover routing rejoin
+  host-safety setup regions instances control-plane managers large-fleets"
 # These build releases or need programs that the distributions lack, so --all leaves them out.
 RELEASE_SUITES="upgrade packages kubernetes"
 
@@ -106,6 +106,10 @@ install_prerequisites() {
     rejoin)
       need_postgres "$purpose"
       need "$purpose" pgbackrest
+      ;;
+    host-safety)
+      need_hosts "$purpose"
+      need "$purpose" openssl
       ;;
     setup)
       need_hosts "$purpose"

@@ -1,16 +1,14 @@
 package org.failoverdashboard.failover.internal.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.failoverdashboard.failover.internal.servers.Scripts.freePort;
+import static org.failoverdashboard.failover.internal.servers.Scripts.run;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.failover.api.LostRowsSql;
 import org.failoverdashboard.failover.api.LostTransactionReport;
 import org.failoverdashboard.failover.api.LostTransactionReport.LostChange;
@@ -34,13 +32,7 @@ class RejoinScriptIT {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @CsvSource({
-    "debian, rewind14",
-    "debian, copy",
-    "plain, rewind",
-    "plain, namesake",
-    "plain, removed"
-  })
+  @CsvSource({"debian, copy", "plain, rewind", "plain, namesake", "plain, removed"})
   void formerPrimaryRejoinsWithAlternativeDirectoryLayouts(String layout, String method)
       throws Exception {
     formerPrimaryRejoinsWithItsOwnSettings(layout, method);
@@ -54,9 +46,6 @@ class RejoinScriptIT {
 
   @Test
   void baseBackupReusesOriginalVolumes() throws Exception {
-    assertTrue(
-        start(asPostgres("unshare", "--map-current-user", "--mount", "true")).waitFor() == 0,
-        "needs user namespaces, for mounts of its own");
 
     run(asPostgres("bash", directory + "/trial.sh", "disks", "copy", freePort(), freePort()));
   }
@@ -149,7 +138,7 @@ class RejoinScriptIT {
 
   @BeforeEach
   void copyScripts() throws Exception {
-    Files.copy(Path.of("../failover/src/main/bash/rejoin.sh"), directory.resolve("rejoin.sh"));
+    Files.copy(Path.of(Scripts.REJOIN), directory.resolve("rejoin.sh"));
     Files.copy(Path.of("src/test/resources/rejoin-trial.sh"), directory.resolve("trial.sh"));
     Files.copy(Path.of("src/test/resources/diverged-trial.sh"), directory.resolve("diverged.sh"));
     Files.copy(Path.of("src/test/resources/recovery-trial.sh"), directory.resolve("recovery.sh"));
@@ -172,19 +161,5 @@ class RejoinScriptIT {
 
   private static boolean isRoot() {
     return System.getProperty("user.name").equals("root");
-  }
-
-  private static void run(List<String> command) throws IOException, InterruptedException {
-    Process process = start(command);
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
-  }
-
-  private static Process start(List<String> command) throws IOException {
-    return new ProcessBuilder(command).redirectErrorStream(true).start();
-  }
-
-  private static String freePort() {
-    return Integer.toString(PortAllocator.shared().next());
   }
 }

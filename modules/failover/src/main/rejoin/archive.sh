@@ -1,0 +1,97 @@
+# Reads from the WAL archive, and adds what a former primary has not archived.
+
+# Runs archive_command or restore_command as the server does: in the data directory (manual, 25.3.1).
+run_wal_command() { # COMMAND FILE PATH SECONDS
+  local rest=$1 command="" left=$4
+  [ -n "$rest" ] && [ "$left" -gt 0 ] || return
+  while [[ $rest == *%?* ]]; do
+    command+=${rest%%%*} rest=${rest#*%}
+    case $rest in
+      p*) command+=$3 ;;
+      f*) command+=$2 ;;
+      %*) command+=% ;;
+      *) command+=%${rest:0:1} ;;
+    esac
+    rest=${rest:1}
+  done
+  (cd "$DATA" && as_postgres timeout -k 5 "$left" sh -c "$command$rest") </dev/null 9<&-
+}
+
+restore_segment() { # FILE PATH [SECONDS]
+  run_wal_command "$(configured restore_command)" "$1" "$2" "${3:-$ARCHIVE_SECONDS}" >/dev/null 2>&1 && [ -s "$2" ]
+}
+
+# A standby starts on the newest timeline in the archive, and fails if that does not contain its own position. Prints
+# that cause, or nothing.
+why_stray_timeline() { # TIMELINE POSITION
+  local newest=$1 end
+  while restore_segment "$(printf %08X.history $((newest + 1)))" "$scratch/history-$((newest + 1))" 5 &&
+    ((newest < $1 + 100)); do newest=$((newest + 1)); done
+  [ "$newest" != "$1" ] || return 0
+  end=$(awk -v id="$1" '$1 == id { print $2 }' "$scratch/history-$newest")
+  (($(lsn "${end:-0/0}") >= $2)) || echo "the WAL archive holds timeline $newest, so a standby on timeline $1 would not start. \
+If a restore test left it there, move the files $(printf %08X "$newest")* out of the archive and out of pg_wal on every node"
+}
+
+# Prints the completed, unarchived WAL files from before the divergence. The new primary streamed them and never
+# archives them (walreceiver.c, XLogWalRcvClose). Both pg_rewind and a base backup remove them here.
+not_archived() {
+  local parent theirs own_parent own end file size diverged
+  diverged=$(lsn "$(cat "$saved_link/diverged-at" 2>/dev/null || echo $no_end)") # may precede the fork
+  size=$(control 'Bytes per WAL segment')
+  while read -r parent theirs _ <&3 && read -r own_parent own _ <&4 && [ "$parent" = "$own_parent" ]; do
+    end=$(lsn "$theirs")
+    [ "$end" -le "$(lsn "$own")" ] || end=$(lsn "$own")
+    [ "$end" -le "$diverged" ] || end=$diverged
+    for file in "$DATA/pg_wal/archive_status/$(printf %08X "$parent")"*.ready; do
+      file=$(basename "$file" .ready)
+      # The glob matched nothing, or a crash left an orphan status file (pgarch.c, pgarch_ArchiverCopyLoop).
+      is_there "$DATA/pg_wal/$file" || continue
+      case $file in
+        *.history) echo "$file" ;;
+        *) [ $(((16#${file:8:8} << 32) + (16#${file:16:8} + 1) * size)) -gt "$end" ] || echo "$file" ;;
+      esac
+    done
+    [ "$theirs" = "$own" ] || break
+  done 3<<<"${their_timelines%"$timeline $no_end"}" 4<<<"$own_timelines"
+}
+
+# Archives the remaining WAL. Without it, earlier backups cannot be recovered past the failover.
+archive_rest() {
+  local file files archive_command archive_until=$((SECONDS + ARCHIVE_SECONDS)) aside=$home/not-archived-$system failed=0
+  [[ $(configured archive_mode) =~ ^(on|always)$ ]] || return 0
+  archive_command=$(configured archive_command)
+  [ -z "$(configured archive_library)" ] || archive_command= # a library needs a running server
+  read_control
+  mapfile -t files < <(not_archived)
+  for file in ${files[@]+"${files[@]}"}; do
+    if run_wal_command "$archive_command" "$file" "pg_wal/$file" $((archive_until - SECONDS)); then
+      as_postgres mv "$DATA/pg_wal/archive_status/$file".{ready,done}
+      continue
+    fi
+    as_postgres mkdir -p -m 700 "$aside"
+    if ! as_postgres cp --reflink=auto "$DATA/pg_wal/$file" "$aside/$file.new" || ! as_postgres mv "$aside/$file"{.new,}; then
+      as_postgres rm -f "$aside/$file.new"
+      fail "cannot archive $DATA/pg_wal/$file or copy it to $aside. Free disk space, fix \
+archive_command, or discard the file by deleting its .ready file in pg_wal/archive_status."
+    fi
+    failed=$((failed + 1))
+  done
+  [ ${#files[@]} = "$failed" ] || say "archived $((${#files[@]} - failed)) remaining WAL files"
+  [ "$failed" = 0 ] || say "could not archive $failed WAL files. They are missing from the archive and were saved in $aside"
+  [ "$failed" != 0 ] || confirm_archive
+}
+
+# Records that this former primary has left no gap in the archive. Failover Dashboard reads the line from the output.
+confirm_archive() {
+  local file end
+  if is_standby || [ -z "$fork" ]; then return; fi
+  end=$(lsn "$(cat "$saved_link/diverged-at" 2>/dev/null || format_lsn "$fork")")
+  for file in "$DATA/pg_wal/$(printf %08X "$(own_timeline)")"*; do
+    file=${file##*/}
+    [[ $file =~ ^[0-9A-F]{24}$ ]] || continue
+    (((16#${file:8:8} << 32) + (16#${file:16:8} + 1) * segment_size <= end)) || break
+    [ -e "$DATA/pg_wal/archive_status/$file.done" ] || return 0 # a power failure can lose a .ready file
+  done
+  say "the WAL segments of timeline $(own_timeline) before $(format_lsn "$end") are archived" | as_postgres tee "$state/.archived" >/dev/null
+}

@@ -1,0 +1,196 @@
+# Gathers the facts, chooses an action and carries it out.
+
+dry_run='' required='' restart_on_failure=''
+
+parse_arguments() {
+  if [ "${1-}" = --dry-run ]; then dry_run=yes; shift; fi
+  while [ $# -gt 3 ]; do
+    if [ "${*: -1}" = --dry-run ]; then
+      dry_run=yes
+      set -- "${@:1:$#-1}"
+    # Failover Dashboard appends these two arguments. Older versions of this script, which lack the feature, reject them.
+    elif [[ ${*: -2} =~ ^--require\ (save-diverged|base-backup|stop-first|clean-stop)$ ]]; then
+      required=${BASH_REMATCH[1]}
+      set -- "${@:1:$#-2}"
+    else
+      break
+    fi
+  done
+  [[ ($# == 3 || $# == 4) && " $*" != *' -'* ]] || die "usage: $0 NODE PRIMARY_HOST PRIMARY_PORT [APPLICATION_NAME] [--dry-run]"
+  node=$1
+  set_source "$2" "$3" "${4:-$node}"
+  case $required in
+    base-backup) fact[request]=rebuild rebuild=yes ;;
+    stop-first) fact[request]=stop-first ;;
+    *) fact[request]=rejoin ;;
+  esac
+}
+
+# For runs that hold no lock.
+use_temporary_scratch() {
+  scratch=$(as_postgres mktemp -d)
+  trap 'remove "$scratch"' EXIT
+}
+
+print_plan() {
+  use_temporary_scratch
+  examine_servers
+  plan_rejoin
+  say "action: $action, because $reason"
+  [[ $action != copy || $old_data != unique ]] || say 'the previous data, or its diverged WAL, would be kept'
+  [ "$action" != refuse ]
+}
+
+# Stops the primary of a switchover while the target still streams, so that it needs no rewind. Failover Dashboard may
+# fail before the promotion, so this script starts the server again in that case. It is then still fenced.
+# Writes are waiting and no data is replaced, so this examines as little as possible.
+stop_for_switchover() {
+  local deadline failures=0
+  if ! is_running || [[ $(configured synchronous_standby_names) != *'failover-dashboard: nobody, term'* ]]; then
+    fail "no switchover has stopped writes on $DATA."
+  fi
+  exec 8< <(identify)
+  read_control
+  [ -n "$dry_run" ] || use_systemd || fail "$(sudo_error)."
+  read -r system timeline _ <&8 || fail "$(connection_error)."
+  exec 8<&-
+  [ "$system" = "$(control 'Database system identifier')" ] || fail "$primary belongs to another cluster."
+  if [ -n "$dry_run" ]; then say 'action: stop, because a switchover has stopped writes'; return; fi
+  trap '' HUP
+  exec >/dev/null 2>&1 # a closed connection must not end the script
+  stop_keeping_wal
+  read_control
+  shutdown_position | as_postgres tee "$state.stopped" || true
+  for ((deadline = SECONDS + 30; SECONDS < deadline && failures < 3; )); do
+    if read -r _ timeline _ < <(identify); then ((timeline <= $(own_timeline))) || return 0; else failures=$((failures + 1)); fi
+    sleep 0.2
+  done
+  start_server
+  return 1
+}
+
+# Runs at every exit. It prints nothing, because Failover Dashboard shows the last line as the cause.
+clean_up() {
+  set +e
+  exec >/dev/null 2>&1
+  remove_temporary_settings
+  [[ ${#places[@]} == 0 || -e $state/.install ]] || remove_staging
+  ! is_new_host || as_postgres rmdir "$DATA/pg_wal" # it would override WAL_DIRECTORY in the next run
+  remove "$scratch"
+  [ -z "$restart_on_failure" ] || start_server
+}
+
+# What an interrupted run has saved is valid until the server starts again.
+recover_from_interruption() {
+  if [ "$state" -nt "$DATA/postmaster.opts" ] || is_marked; then
+    discard_installation
+    is_new_host || restore_saved_configuration
+  else
+    discard_installation
+    remove "$state"
+  fi
+  remove_temporary_settings
+  remove "$scratch"
+}
+
+stop_for_rejoin() {
+  use_systemd || say "warning: $(sudo_error), so the server will run outside systemd. Add the sudo rule from the manual."
+  stop_keeping_wal
+  outcome='The server was stopped.'
+}
+
+# Stops the server, and examines it again if it has changed since the plan.
+stop_and_replan() {
+  local was_running
+  was_running=$(! is_running || echo yes)
+  stop_for_rejoin
+  outcome='The server stays stopped.'
+  [ -n "$was_running" ] || return 0
+  if ! identify >/dev/null; then
+    start_server
+    die "$primary stopped responding when the local server stopped. The local server was restarted. Check that they are not the same server."
+  fi
+  if is request rebuild && is role standby && is data usable; then
+    restart_on_failure=yes outcome='The standby is started again with its previous data.'
+  fi
+  plan_rejoin
+}
+
+# Saves and archives the WAL that only this server has.
+preserve_wal() {
+  saved_link=$state/.saved-$timeline # a retry reuses it, unless another failover has moved the fork
+  if is data usable && ! is_unstarted_copy; then
+    [[ -z $fork || -e $saved_link ]] || { [ "$action" = follow ] && was_stopped_for_switchover; } || save_diverged
+    archive_rest
+    if is history diverged; then
+      if [ -e "$saved_link/no-rewind" ]; then set_conflict "$(cat "$saved_link/no-rewind")"; else fact[saved]=yes; fi
+    fi
+  fi
+  [ ! -e "$saved_link" ] || send_report
+}
+
+follow() {
+  say "$reason"
+  # As pg_rewind does: nothing would advance these slots.
+  ! is role primary || as_postgres find "$DATA/pg_replslot/" -mindepth 1 -delete
+  configure_standby
+}
+
+finish() {
+  [ "$data_source" = backup ] || start_or_explain "$node"
+  [ ! -e "$state/.archived" ] || as_postgres cat "$state/.archived"
+  remove "$state" "$state.stopped"
+  case $data_source in
+    backup) say 'data source: the backup (RESTORE)' ;;
+    primary) say "data source: the primary (pg_basebackup)${restore_error:+, because $restore_error}" ;;
+  esac
+  say "$node is a standby of $primary"
+}
+
+rejoin() {
+  recover_from_interruption
+  as_postgres mkdir -m 700 "$scratch"
+  remember_wal_directory
+  SLOT=${SLOT:-$(configured primary_slot_name)}
+  while true; do
+    examine_servers
+    plan_rejoin
+    [[ $action =~ ^(stop|resume)$ ]] || break
+    say "$reason"
+    stop_for_rejoin
+    [ "$action" = stop ] || complete_installation
+  done
+  [ "$action" = refuse ] || stop_and_replan
+  [ "$action" != refuse ] || fail "$reason."
+  as_postgres mkdir -p -m 700 "$state"
+  [ -z "$SLOT" ] || reserve_wal
+  preserve_wal
+  choose_action
+  case $action in
+    follow) follow ;;
+    rewind) rewind; choose_action ;;
+  esac
+  case $action in
+    refuse) fail "$reason." ;;
+    copy) say "$reason. A base backup is required."; replace_data ;;
+  esac
+  finish
+}
+
+if (return 0 2>/dev/null); then return; fi # failover-host.sh and the tests load the functions
+
+protect_shared_memory
+parse_arguments "$@"
+find_server
+if [ -z "$dry_run" ]; then
+  lock_data
+  scratch=$state.scratch
+  trap clean_up EXIT
+fi
+if [ "$required" = clean-stop ]; then
+  stop_for_switchover
+elif [ -n "$dry_run" ]; then
+  print_plan
+else
+  rejoin
+fi

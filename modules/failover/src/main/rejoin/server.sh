@@ -1,0 +1,179 @@
+# Finds, stops and starts the local server.
+
+rebuild='' debian_log=''
+
+# Debian keeps the configuration outside the data directory. A new host has none inside with any layout, so its
+# directory is looked up among Debian's clusters.
+is_debian_cluster() {
+  local paths
+  command -v pg_lsclusters >/dev/null || return 1
+  [ -z "$CLUSTER" ] || return 0
+  [ ! -e "$DATA/postgresql.conf" ] || return 1
+  [ -d "$DATA" ] || return 0
+  while read -r _ _ _ _ _ paths; do
+    if [[ $paths == "$DATA "* || ${paths%% *} -ef $DATA ]]; then return 0; fi
+  done < <(pg_lsclusters -h)
+  return 1
+}
+
+find_debian_server() {
+  local named=$DATA found name
+  found=$(pg_lsclusters -h | awk -v want="$CLUSTER" '!want || $1 "/" $2 == want { print $1, $2, $5 }')
+  [ "$(grep -c . <<<"$found")" = 1 ] || die "CLUSTER in $settings must name one of: $(pg_lsclusters -h | awk '{ printf "%s/%s ", $1, $2 }')"
+  read -r version name owner <<<"$found"
+  BIN=${BIN:-/usr/lib/postgresql/$version/bin}
+  config=${PG_CLUSTER_CONF_ROOT:-/etc/postgresql}/$version/$name/postgresql.conf
+  DATA= # read it from the configuration instead
+  DATA=$(configured data_directory)
+  resolve_data || die "no data directory at '$DATA'. Check data_directory in $config."
+  [ -z "$named" ] || [ "$named" -ef "$DATA" ] || fail "DATA in $settings is '$named', but $version/$name uses '$DATA'."
+  debian_log=$(readlink -e "${config%/*}/log" || echo "/var/log/postgresql/postgresql-$version-$name.log")
+  debian_name=$name
+}
+
+find_other_server() {
+  [ -n "$DATA" ] || DATA=$({ ls -d /var/lib/pgsql/data /var/lib/pgsql/*/data 2>/dev/null || true; } | tail -n 1)
+  resolve_data || die "no data directory at '$DATA'. Set DATA in $settings."
+  owner=$(stat -c %U "$DATA") config=$DATA/postgresql.conf
+  if [ -n "$rebuild" ]; then
+    version=$(primary_version)
+  else
+    version=$(data_version)
+  fi
+  if [ -z "$BIN" ]; then
+    for BIN in "/usr/pgsql-$version/bin" "/usr/lib/postgresql/$version/bin" ""; do [ ! -d "$BIN" ] || break; done
+    BIN=${BIN:-$(dirname "$(readlink -f "$(command -v pg_rewind)")")}
+  fi
+}
+
+resolve_data() {
+  [ -d "$DATA" ] || return
+  DATA=$(readlink -f "$DATA")
+  [ -s "$DATA/PG_VERSION" ] || is_new_host || [[ -n $rebuild && (-d $DATA/pg_xact || -d $DATA/pg_multixact) ]]
+}
+
+# The directory $state exists until a rejoin has succeeded. The files $state.* outlast it.
+find_server() {
+  debian_name=''
+  if is_debian_cluster; then find_debian_server; else find_other_server; fi
+  home=$(getent passwd "$owner" | cut -d : -f 6)
+  state=$home/.rejoin-$(cksum <<<"$DATA" | cut -d ' ' -f 1)
+  SAVE_DIRECTORY=$(readlink -m "${SAVE_DIRECTORY:-$home/rejoin-saved}")
+  systemd_unit=$(find_unit)
+}
+
+lock_data() {
+  as_postgres touch "$state.lock" || fail "$owner cannot write to its home directory '$home'."
+  exec 9<"$state.lock" # the server must not inherit this descriptor
+  flock -n 9 || fail "another rejoin.sh is running on $DATA."
+}
+
+postmaster_pid() { head -n 1 "$DATA/postmaster.pid" 2>/dev/null; }
+
+# After a reboot, the recorded PID may belong to another process. pg_ctl would take that for the server.
+is_running() {
+  local pid directory
+  pid=$(postmaster_pid) && pid=${pid#-} && [[ $pid =~ ^[0-9]+$ ]] || return
+  directory=/proc/$pid/cwd
+  if [ -e "$directory" ]; then
+    [ "$directory" -ef "$DATA" ]
+  else
+    grep -qsE '^[0-9]+ \((postgres|postmaster)\) [^Z]' "/proc/$pid/stat"
+  fi
+}
+
+signal_server() { ! is_running || as_postgres "$BIN/pg_ctl" kill "$1" "$(postmaster_pid | tr -d -)"; }
+is_stopping() { grep -qs '^stopping' "$DATA/postmaster.pid"; }
+
+# Prints the titles of the server's processes, such as "archiver archiving 000000010000000000000007".
+server_processes() {
+  local status
+  { grep -lsE "^PPid:\s$(postmaster_pid)$" /proc/[0-9]*/status || true; } | while read -r status; do
+    { tr -d '\0' <"${status%/*}/cmdline"; } 2>/dev/null || true
+    echo
+  done | sed -E 's/^postgres: ([^ ]*: )?//; s/ +$//; /^(logger|stats collector)?$/d' | paste -sd , | cut -c 1-300
+}
+
+request_stop() {
+  [ -z "$systemctl" ] || $systemctl stop "$systemd_unit" || true # has no effect on a server outside the unit
+  if [ -n "$STOP" ]; then $STOP || true; else signal_server INT || true; fi
+}
+
+# Succeeds once the server has stopped, and fails if the shutdown hangs. After the shutdown checkpoint, the server waits
+# only for its archiver and its standbys, so a short time without progress is enough.
+await_shutdown() { # PID_OF_STOP_COMMAND
+  local started=$SECONDS polled=$SECONDS progressed=$SECONDS processes previous=''
+  while is_running; do
+    sleep 0.05
+    ((SECONDS > polled)) || continue
+    polled=$SECONDS processes=$(server_processes)
+    if [[ -n $STOP && ! -d /proc/$1 ]] && ((SECONDS - started > 2)) && ! is_stopping && is_running; then
+      fail "cannot stop the server in $DATA. Check STOP in $settings."
+    fi
+    if [ "$processes" != "$previous" ] || ! read_control || ! is_shut_down; then previous=$processes progressed=$SECONDS; fi
+    ((SECONDS - progressed < 15 && SECONDS - started < STOP_SECONDS)) || return 1
+  done
+}
+
+stop_server() {
+  local stopper deadline
+  request_stop 9<&- &
+  stopper=$!
+  if ! await_shutdown "$stopper"; then
+    say "the shutdown is waiting for: $(server_processes). Using an immediate shutdown."
+    signal_server QUIT || true
+    deadline=$((SECONDS + 30))
+    while is_running; do
+      ((SECONDS < deadline)) || die "cannot stop the server in $DATA, because these processes do not exit: \
+postmaster $(postmaster_pid),$(server_processes). Check the disks and mounts of the host."
+      sleep 0.2
+    done
+  fi
+  wait "$stopper"
+}
+
+# The shutdown checkpoint would recycle the WAL that pg_rewind and the report need.
+stop_keeping_wal() {
+  if is_running && edit_settings append_line "$keep_all_wal"; then signal_server HUP || true; fi
+  stop_server
+  remove_temporary_settings
+}
+
+start_server() {
+  if [ -n "$START" ]; then
+    $START
+  elif [ -n "$systemctl" ]; then
+    $systemctl start "$systemd_unit"
+  elif [ -n "$debian_name" ]; then
+    pg_ctlcluster "$version" "$debian_name" start
+  else # without -l, the server would keep this script's output open
+    as_postgres "$BIN/pg_ctl" -D "$DATA" -l "$DATA/start.log" -w start
+  fi 9<&-
+}
+
+# Succeeds if the server is running. pg_ctl waits only one minute, but after a long base backup the server may replay
+# WAL for longer before it accepts connections.
+start_standby() { start_server || is_running; }
+
+# Starts the server, or ends the script with the error that the server logged.
+start_or_explain() { # NAME
+  local started error
+  started=$(($(date +%s) - 1))
+  ! start_standby || return 0
+  error=$(cd "$DATA" && as_postgres find -H "$(configured log_directory | grep . || echo log)" start.log ${debian_log:+"$debian_log"} -maxdepth 1 -type f \
+    -newermt "@$started" -exec tail -qn 20 {} + 2>/dev/null | grep -E 'FATAL|PANIC' | grep -v 'the database system is' | tail -n 1) || true
+  die "$1 failed to start${error:+: ${error#*:  }}. Check its log${systemd_unit:+ and the journal of $systemd_unit}."
+}
+
+read_control() { controlled=$(as_postgres env LC_ALL=C "$BIN/pg_controldata" -D "$DATA" 2>&1); }
+control() { sed -n "s/^$1: *//p" <<<"$controlled"; }
+is_standby() { [[ $(control 'Database cluster state') =~ ^(in\ archive|shut\ down\ in)\ recovery$ ]]; }
+is_shut_down() { [[ $(control 'Database cluster state') == 'shut down'* ]]; }
+
+# Runs SQL from standard input in single-user mode, which has no clients, background workers or autovacuum.
+# wal_keep_size stops its checkpoints from recycling the WAL that pg_rewind needs.
+single_user() { # DATABASE SECONDS [OPTION...]
+  as_postgres timeout -k 60 "$2" "$BIN/postgres" --single -j -D "$DATA" -c "config_file=$config" -c exit_on_error=on \
+    -c wal_keep_size=1000TB -c default_transaction_read_only=off -c synchronous_commit=local -c statement_timeout=0 \
+    -c search_path=pg_catalog -c log_destination=stderr -c log_min_error_statement=panic "${@:3}" -- "$1" >/dev/null
+}
