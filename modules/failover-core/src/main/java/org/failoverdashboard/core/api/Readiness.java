@@ -63,6 +63,8 @@ public record Readiness(
           "host-access",
           "host-script",
           "host-sudo",
+          "host-shared-memory",
+          "host-files",
           "replication-login",
           "rewind-login",
           "load-balancer-incomplete");
@@ -92,9 +94,8 @@ public record Readiness(
           "archive-gap-permanent",
           "logical-consumers-blocked");
 
-  private static final Set<String> REWIND_BLOCKERS =
-      Set.of(
-          "no-rewind", "no-rewind-from", "wal-not-retained", "wal-retention-low", "rewind-login");
+  private static final Set<String> HOST_SCRIPT_BLOCKERS =
+      Set.of("host-access", "host-script", "host-sudo");
 
   /** A result without findings. */
   public static final Readiness NO_FINDINGS =
@@ -183,12 +184,9 @@ public record Readiness(
         .findFirst();
   }
 
-  /** Returns whether pg_rewind may be unable to make the primary a standby of the target. */
-  public boolean rewindMayFail(Node target) {
-    return findings.stream()
-        .filter(
-            it -> it.node() == null || it.node().equals(target.name()) || it.node().equals(primary))
-        .anyMatch(it -> REWIND_BLOCKERS.contains(it.check()));
+  /** Returns whether the host script is known to be unable to stop and start this server. */
+  public boolean hostScriptFails(Node server) {
+    return findingsFor(server).map(Finding::check).anyMatch(HOST_SCRIPT_BLOCKERS::contains);
   }
 
   /** Returns whether a failover could detach the standby and read its WAL position. */

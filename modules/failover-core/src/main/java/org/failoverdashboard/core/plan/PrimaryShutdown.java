@@ -3,7 +3,7 @@ package org.failoverdashboard.core.plan;
 /** Stops the quiesced primary of a switchover, so that it writes no WAL that the target lacks. */
 @FunctionalInterface
 public interface PrimaryShutdown {
-  /** Leaves the primary running, which is faster. It is rewound afterwards. */
+  /** Leaves the primary running. It is rewound afterwards. */
   PrimaryShutdown NONE = () -> {};
 
   /** Returns when the primary has stopped sending WAL to the target. */

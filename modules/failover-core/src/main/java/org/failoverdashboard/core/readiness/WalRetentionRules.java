@@ -17,6 +17,9 @@ import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
 public final class WalRetentionRules {
   static final String PRIVILEGE = "set-wal-keep-size";
 
+  /** rejoin.sh sets this during a shutdown. It would fill the disk if the script was killed. */
+  private static final String SCRIPT_VALUE = "1000TB";
+
   private WalRetentionRules() {}
 
   /**
@@ -54,7 +57,8 @@ public final class WalRetentionRules {
   }
 
   private static boolean isManaged(Fact entry) {
-    return isAlterSystem(entry) && entry.name().matches("\\d+B");
+    return isAlterSystem(entry)
+        && (entry.name().matches("\\d+B") || entry.name().equals(SCRIPT_VALUE));
   }
 
   private static boolean isAlterSystem(Fact entry) {

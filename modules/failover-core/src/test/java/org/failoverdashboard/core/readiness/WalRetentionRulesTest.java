@@ -25,6 +25,8 @@ class WalRetentionRulesTest {
         "1000,    ,    0,",
         "1000, 8GB, 1000B, alter system reset wal_keep_size",
         "   0,    , 1000B, alter system reset wal_keep_size",
+        "1000,    , 1000TB, alter system set wal_keep_size = '1000B'",
+        "   0,    , 1000TB, alter system reset wal_keep_size",
         "   0,    ,  1GB,"
       })
   void appliesRetentionPolicyUnlessUserSetTheValue(
@@ -53,7 +55,6 @@ class WalRetentionRulesTest {
             .set("alpha", "data_checksums", "off")
             .addFact("alpha", Kind.DATA_SIZE, "3000000000", "", "");
 
-    assertThat(servers.readiness().rewindMayFail(servers.cluster.node("beta"))).isTrue();
     assertThat(SwitchoverRules.decide(servers.snapshot(), null, servers.readiness()).reason())
         .containsPattern("a full copy \\(.* GB\\) after a failover or switchover");
   }

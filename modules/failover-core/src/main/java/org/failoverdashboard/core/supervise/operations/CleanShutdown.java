@@ -17,7 +17,10 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
-/** Stops a primary that could not be rewound after a switchover, through the rejoin command. */
+/**
+ * Stops the primary of a switchover through the rejoin command, so that it needs no rewind. A
+ * rewind would copy all retained WAL again.
+ */
 record CleanShutdown(SupervisorContext context, RejoinAction action, RejoinAction.Request request)
     implements PrimaryShutdown {
   /** The supervisor waits for it, so it must be short. The checkpoint continues afterwards. */
@@ -30,9 +33,7 @@ record CleanShutdown(SupervisorContext context, RejoinAction action, RejoinActio
   private static final Duration PROBE_TIMEOUT = Duration.ofMillis(400);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-  /**
-   * Decides whether the primary must be stopped. Call it while the primary still accepts writes.
-   */
+  /** Decides whether the primary can be stopped. Call it while the primary still accepts writes. */
   static PrimaryShutdown prepare(
       SupervisorContext context,
       ClusterObservations observations,
@@ -40,7 +41,7 @@ record CleanShutdown(SupervisorContext context, RejoinAction action, RejoinActio
       Readiness readiness) {
     NodeObservations primary = observations.primary().orElseThrow();
     RejoinAction action = context.rejoin().filter(it -> it.canStop(primary.node())).orElse(null);
-    if (action == null || !readiness.rewindMayFail(target)) {
+    if (action == null || readiness.hostScriptFails(primary.node())) {
       return NONE;
     }
     try {
