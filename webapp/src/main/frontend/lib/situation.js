@@ -18,6 +18,8 @@ const URGENT = {
   "host-access": "Host check failed",
   "host-script": "Host check failed",
   "host-sudo": "Host check failed",
+  "host-shared-memory": "Host check failed",
+  "host-files": "Host check failed",
   "replication-login": "Login failed",
   "rewind-login": "Login failed",
   "load-balancer-incomplete": "Load balancer incomplete",

@@ -151,8 +151,10 @@ public class ReadinessResource {
         inventory
             .cluster(name)
             .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
-    if (now) {
+    if (now && caller.operableClusters().sees(cluster.name())) {
       readinessService.now(cluster.id());
+    } else if (now) {
+      readinessService.checkServers(cluster.id());
     }
     ClusterAssessment assessment = predictionService.assess(cluster.id());
     FailoverPrediction prediction = assessment.explanation();

@@ -17,6 +17,11 @@ public record HostCheck(String node, Subject subject, String peer, Status status
     SCRIPT_VERSION("script version"),
     SUDO("sudo rule"),
     SPACE("free space"),
+    SHARED_MEMORY("RemoveIPC setting"),
+    UNIT("systemd unit"),
+    FILES("file permissions"),
+    /** The dry run of a rejoin after a crash. */
+    REJOIN("rejoin"),
     /** The login with which the node would rejoin. */
     REPLICATION_LOGIN("replication login"),
     /** The login of a standby's own {@code primary_conninfo}. */
@@ -61,7 +66,7 @@ public record HostCheck(String node, Subject subject, String peer, Status status
     return status == Status.FAILED
         && switch (subject) {
           case ACCESS, SCRIPT, SUDO -> true;
-          case SCRIPT_VERSION, SPACE -> false;
+          case SCRIPT_VERSION, SPACE, SHARED_MEMORY, UNIT, FILES, REJOIN -> false;
           case REPLICATION_LOGIN -> copySource == null || copySource.equals(peer);
           case STREAMING_LOGIN, REWIND_LOGIN -> copySource == null;
         };

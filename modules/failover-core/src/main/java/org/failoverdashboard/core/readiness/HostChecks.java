@@ -35,10 +35,40 @@ final class HostChecks {
           new ReadinessCheck(
               "host-sudo",
               LONG_WAY_BACK,
-              "systemd manages the server, and the sudo rule is missing",
+              "systemd manages the server, and the sudo rule is missing or overridden",
               failedHostChecks(Subject.SUDO),
               "{node} would run outside systemd after a rejoin or restart: {value}.",
               RUN_SETUP_REMEDY + " to install the sudo rule."),
+          new ReadinessCheck(
+              "host-shared-memory",
+              LONG_WAY_BACK,
+              "systemd removes the PostgreSQL user's shared memory at logout",
+              failedHostChecks(Subject.SHARED_MEMORY),
+              "{node} can reject all connections after an SSH logout of the PostgreSQL user: {value}.",
+              "Restart PostgreSQL if it already rejects connections. "
+                  + RUN_SETUP_REMEDY
+                  + ", which enables lingering for that user."),
+          new ReadinessCheck(
+              "host-unit",
+              LONG_WAY_BACK,
+              "a server runs outside its systemd unit",
+              failedHostChecks(Subject.UNIT),
+              "{node} runs outside systemd, which cannot stop or restart it: {value}.",
+              "Run a rolling restart. If that is the wrong unit, set UNIT in /etc/failover-host/PORT.conf first."),
+          new ReadinessCheck(
+              "host-files",
+              LONG_WAY_BACK,
+              "the data directory holds a file that PostgreSQL cannot read",
+              failedHostChecks(Subject.FILES),
+              "No node can be rewound from {node}, and a copy may fail too: {value}.",
+              "Move it out of the directory, or change its owner."),
+          new ReadinessCheck(
+              "host-rejoin",
+              LONG_WAY_BACK,
+              "the dry run of a rejoin ends in a refusal or a full copy",
+              failedHostChecks(Subject.REJOIN),
+              "{node} could not be rewound after a failover to {name}: {value}.",
+              "Remove that cause before the next failover."),
           new ReadinessCheck(
               "replication-login",
               LONG_WAY_BACK,
@@ -65,8 +95,9 @@ final class HostChecks {
               WORTH_KNOWING,
               "the host script is not that of this version",
               failedHostChecks(Subject.SCRIPT_VERSION),
-              "{node} has another version of the host script.",
-              RUN_SETUP_REMEDY + " with the same version as the server."),
+              "{node} has another version of the host script. An older one lacks checks that protect the data and files of the host.",
+              RUN_SETUP_REMEDY
+                  + " with the same version as the server. It updates the script without a restart."),
           new ReadinessCheck(
               "host-space",
               WORTH_KNOWING,

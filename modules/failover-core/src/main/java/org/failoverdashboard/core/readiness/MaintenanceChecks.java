@@ -137,11 +137,19 @@ final class MaintenanceChecks {
               context ->
                   context
                       .primaryFacts(Kind.PASSWORD_END)
-                      .map(role -> Hit.clusterWide(role.name(), role.value())),
+                      .map(
+                          role -> Hit.clusterWide(role.name().replace("\"", "\"\""), role.value())),
               "The password of {name} expires on {value}, after which monitoring or"
                   + " replication connections using it will fail.",
               "Change the password, also in the inventory, or extend its validity.",
               "ALTER ROLE \"{name}\" VALID UNTIL 'infinity'"),
+          new ReadinessCheck(
+              "password-logged",
+              WORTH_KNOWING,
+              "primary_conninfo contains a password, and the server logs ALTER SYSTEM",
+              ReadinessCheck.hitsOnAllServers(Kind.LOGGED_PASSWORD),
+              "{node} would write its replication password to the server log when it is repointed.",
+              "Move the password from primary_conninfo to .pgpass, or run failover setup {address}."),
           new ReadinessCheck(
               "no-fsync",
               WORTH_KNOWING,

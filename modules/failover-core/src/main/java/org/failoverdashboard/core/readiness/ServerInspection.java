@@ -150,6 +150,8 @@ public record ServerInspection(
     OTHER_HOST,
     /** Its {@code primary_conninfo} lets it stream only from a host that a certificate names. */
     CHECKS_HOST,
+    /** Its {@code primary_conninfo} contains a password, and a change of it would be logged. */
+    LOGGED_PASSWORD,
     /**
      * The host and port, or {@code *}, of a password file entry; absent if the file cannot be read.
      */

@@ -44,7 +44,7 @@ final class UnverifiedChecks {
               "a test on a host could not run",
               UnverifiedChecks::findUnverifiedHostChecks,
               "Not checked on {name}: {value}.",
-              "Run failover setup {address} if a node has no host access. Otherwise the checks run again by themselves."));
+              "Run failover setup {address} if a node has no host access, or update a manually installed rejoin.sh after each upgrade. Otherwise the checks run again by themselves."));
 
   private UnverifiedChecks() {}
 

@@ -90,6 +90,13 @@ class ReadinessTableTest {
             it -> it.hostFails(HostCheck.Subject.SCRIPT_VERSION, ""), "host-script-outdated beta"),
         new Case(it -> it.hostFails(HostCheck.Subject.SUDO, ""), "host-sudo beta"),
         new Case(it -> it.hostFails(HostCheck.Subject.SPACE, ""), "host-space beta"),
+        new Case(
+            it -> it.hostFails(HostCheck.Subject.SHARED_MEMORY, ""), "host-shared-memory beta"),
+        new Case(it -> it.hostFails(HostCheck.Subject.UNIT, ""), "host-unit beta"),
+        new Case(it -> it.hostFails(HostCheck.Subject.FILES, ""), "host-files beta"),
+        new Case(it -> it.hostFails(HostCheck.Subject.REJOIN, "gamma"), "host-rejoin beta"),
+        new Case(
+            it -> it.addFact("beta", Kind.LOGGED_PASSWORD, "", "", ""), "password-logged beta"),
         new Case(it -> it.hostFails(HostCheck.Subject.REWIND_LOGIN, "gamma"), "rewind-login beta"),
         new Case(
             it -> it.hostFails(HostCheck.Subject.REPLICATION_LOGIN, "gamma"),
@@ -891,5 +898,15 @@ class ReadinessTableTest {
   void failedHostCheckNeedsAnOperator() {
     assertThat(healthy().hostFails(HostCheck.Subject.ACCESS, "").readiness().needsOperator())
         .isTrue();
+  }
+
+  @Test
+  void suggestedSqlTreatsAPlaceholderInANameAsText() {
+    Readiness readiness =
+        healthy().addFact("alpha", Kind.PREPARED, "{value}$1", "'; SELECT '", "").readiness();
+
+    assertThat(readiness.findings())
+        .extracting(Finding::statement)
+        .containsExactly("ROLLBACK PREPARED '{value}$1';");
   }
 }

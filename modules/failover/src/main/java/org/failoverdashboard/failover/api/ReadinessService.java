@@ -16,6 +16,9 @@ public interface ReadinessService {
    */
   Optional<Readiness> now(ClusterId cluster) throws InterruptedException;
 
+  /** Like {@link #now}, but uses the latest host checks instead of logging in to the hosts. */
+  Optional<Readiness> checkServers(ClusterId cluster) throws InterruptedException;
+
   /** Returns the latest result of every checked cluster. */
   List<Readiness> all();
 

@@ -21,6 +21,7 @@ public final class CommandRunner {
 
   public static final String CANCELED = "was canceled";
 
+  private static final String TIMED_OUT = "timed out after ";
   private static final int MAX_SUMMARY_LENGTH = 200;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
@@ -39,6 +40,10 @@ public final class CommandRunner {
 
     public boolean succeeded() {
       return exitCode != null && exitCode == 0;
+    }
+
+    public boolean timedOut() {
+      return outcome.startsWith(TIMED_OUT);
     }
 
     /** Returns the outcome, and the last output line of a failure. */
@@ -115,7 +120,7 @@ public final class CommandRunner {
           return buildResult(null, CANCELED);
         }
         if (time.nanoTime() - startedNanos >= timeout.toNanos()) {
-          return buildResult(null, "timed out after " + UnitFormat.time(timeout));
+          return buildResult(null, TIMED_OUT + UnitFormat.time(timeout));
         }
       }
       readOutput(process.getInputStream());

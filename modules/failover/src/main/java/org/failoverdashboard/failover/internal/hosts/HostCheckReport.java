@@ -30,6 +30,7 @@ record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
                   Resources.text(HostCheckReport.class, "failover-host.sh")
                       + Resources.text(HostCheckReport.class, "rejoin.sh")));
 
+  private static final String NO_RESULT = "the host script gave no result";
   private static final int SSH_ERROR_EXIT_CODE = 255;
   private static final List<Subject> LOGIN_SUBJECTS =
       List.of(Subject.REPLICATION_LOGIN, Subject.STREAMING_LOGIN, Subject.REWIND_LOGIN);
@@ -48,15 +49,19 @@ record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
     if (version.isEmpty()) {
       return startFailureChecks(result);
     }
+    boolean current = version.get().equals(SCRIPT_VERSION);
     List<HostCheck> checks = new ArrayList<>();
     checks.add(
         new HostCheck(
-            node.name(),
-            Subject.SCRIPT_VERSION,
-            "",
-            version.get().equals(SCRIPT_VERSION) ? Status.PASSED : Status.FAILED,
-            ""));
-    for (Subject subject : List.of(Subject.SCRIPT, Subject.SUDO, Subject.SPACE)) {
+            node.name(), Subject.SCRIPT_VERSION, "", current ? Status.PASSED : Status.FAILED, ""));
+    for (Subject subject :
+        List.of(
+            Subject.SCRIPT,
+            Subject.SUDO,
+            Subject.SPACE,
+            Subject.SHARED_MEMORY,
+            Subject.UNIT,
+            Subject.FILES)) {
       checks.add(parseCheck(subject, "", "", output));
     }
     for (Node peer : peers) {
@@ -71,11 +76,27 @@ record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
                     Status.UNVERIFIED,
                     "that node is unavailable"));
       }
+      // A failed login has its own finding.
+      if (checks.stream()
+              .allMatch(it ->
+                  !it.peer().equals(peer.name())
+                      || !it.failed(Subject.REPLICATION_LOGIN, Subject.REWIND_LOGIN))
+          && available.contains(peer)) {
+        checks.add(
+            parseCheck(Subject.REJOIN, peer.name(), peer.replicationAddress().toString(), output));
+      }
+    }
+    if (!current && result.succeeded()) {
+      checks.removeIf(it -> it.detail().equals(NO_RESULT)); // An older script has fewer tests.
     }
     return checks;
   }
 
   private List<HostCheck> startFailureChecks(CommandRunner.Result result) {
+    // sshd has accepted the connection if the client waits for its banner.
+    if (result.timedOut() || result.output().contains("timed out during banner exchange")) {
+      return List.of(HostCheck.notRun(node.name(), "the host did not respond in time"));
+    }
     boolean loggedIn = result.exitCode() != null && result.exitCode() != SSH_ERROR_EXIT_CODE;
     String error =
         result.output().lines().reduce((_, last) -> last).orElse("ssh " + result.outcome());
@@ -94,7 +115,7 @@ record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
         valueAfter(
                 "check\t" + subject.name().toLowerCase(Locale.ROOT) + "\t" + address + "\t", output)
             .filter(it -> it.contains("\t"))
-            .orElse("\tthe host script gave no result")
+            .orElse("\t" + NO_RESULT)
             .split("\t", 2);
     Status status =
         switch (fields[0]) {

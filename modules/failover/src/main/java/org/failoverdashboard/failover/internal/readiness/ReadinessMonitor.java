@@ -357,11 +357,21 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   @Override
   public Optional<Readiness> now(ClusterId cluster) throws InterruptedException {
+    return checkOnRequest(cluster, true);
+  }
+
+  @Override
+  public Optional<Readiness> checkServers(ClusterId cluster) throws InterruptedException {
+    return checkOnRequest(cluster, false);
+  }
+
+  private Optional<Readiness> checkOnRequest(ClusterId cluster, boolean includeHosts)
+      throws InterruptedException {
     ClusterObserved observed = monitoring.cluster(cluster).orElse(null);
     if (observed == null || !isFullyProbed(observed) || isFailoverImminent(observed)) {
       return latest(cluster);
     }
-    if (!hosts.check(observed.observations()).isEmpty()) {
+    if (includeHosts && !hosts.check(observed.observations()).isEmpty()) {
       // An unreachable host takes seconds, in which the cluster may have changed.
       observed = monitoring.cluster(cluster).orElse(observed);
     }

@@ -224,6 +224,13 @@ final class ReadinessQueries {
         Kind.PREPARED,
         "select replace(gid, '''', ''''''), database::text, '' from pg_prepared_xacts");
     QUERIES_BY_KIND.put(
+        Kind.LOGGED_PASSWORD,
+        """
+        select '', '', '' from pg_settings
+        where name = 'primary_conninfo' and setting ~ '(^|[ ?&])password *=|://[^/@]*:[^/@]*@'
+          and (current_setting('log_statement') <> 'none' or current_setting('log_min_duration_statement') = '0')
+        """);
+    QUERIES_BY_KIND.put(
         Kind.PASSWORD_END,
         """
         select rolname::text, rolvaliduntil::date::text, '' from pg_roles

@@ -64,4 +64,22 @@ class HostCheckReportTest {
         .anyMatch(it -> it.blocksJob(null))
         .noneMatch(it -> it.blocksJob("b"));
   }
+
+  @Test
+  void slowCheckIsUnverifiedAndBlocksNoJob() {
+    assertThat(
+            report.parseChecks(
+                new CommandRunner.Result(null, "timed out after 12 s", Duration.ZERO, ""), ""))
+        .isEqualTo(parseChecks(255, "Connection timed out during banner exchange"))
+        .singleElement()
+        .matches(it -> it.status() == Status.UNVERIFIED && !it.blocksJob("b"));
+  }
+
+  @Test
+  void testsThatAnOlderScriptLacksAreNotListed() {
+    assertThat(parseChecks(0, "version\told\ncheck\tsudo\t\tpassed\t"))
+        .extracting(HostCheck::subject)
+        .contains(Subject.SUDO)
+        .doesNotContain(Subject.REJOIN, Subject.UNIT);
+  }
 }

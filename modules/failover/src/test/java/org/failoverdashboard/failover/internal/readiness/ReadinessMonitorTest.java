@@ -423,4 +423,29 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
     assertThat(monitor.checkNow(cluster).unverified())
         .anyMatch(finding -> finding.consequence().contains("the check is pending"));
   }
+
+  @Test
+  void suspendsLoginsAfterLostSharedMemoryUntilSetupRuns() throws InterruptedException {
+    respondingNodes.addAll(List.of("alpha", "beta"));
+    var cluster = all().getFirst().observations().cluster();
+    hostScript.respond(
+        0,
+        "version\told\ncheck\trewind_login\t%s\tfailed\tFATAL: could not open shared memory segment"
+            .formatted(cluster.node("alpha").orElseThrow().replicationAddress()));
+    monitor.now(cluster.id());
+    hostScript.respond(127, "not found");
+    nanos += Duration.ofMinutes(1).toNanos();
+    assertThat(monitor.now(cluster.id()).orElseThrow().findings())
+        .map(it -> it.check() + " " + it.node())
+        .contains("host-shared-memory alpha")
+        .doesNotContain("host-script alpha");
+
+    hostScript.repeatSetup();
+    nanos += Duration.ofMinutes(1).toNanos();
+
+    assertThat(monitor.now(cluster.id()).orElseThrow().findings())
+        .map(it -> it.check() + " " + it.node())
+        .contains("host-script alpha")
+        .doesNotContain("host-shared-memory alpha");
+  }
 }
