@@ -69,7 +69,7 @@ public record FailureCoverage(
     String conditionSuffix =
         verified
             ? ""
-            : " if Failover Dashboard runs in another region; set FAILOVER_OBSERVER_REGION to confirm that";
+            : " if Failover Dashboard runs in another region; set FAILOVER_INSTANCE_REGION to confirm that";
     return new FailureCoverage(
         scope,
         switch (scope) {
