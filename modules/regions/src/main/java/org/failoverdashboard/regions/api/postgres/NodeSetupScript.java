@@ -9,8 +9,9 @@ import org.failoverdashboard.common.text.Resources;
  * @param sql run once by a superuser in psql on the primary; replicates to the standbys
  * @param hba the {@code pg_hba.conf} line for every server
  * @param command a shell command that adds the line; run as the user postgres on every server
+ * @param inContainer whether the address in the line is that of a container
  */
-public record NodeSetupScript(String sql, String hba, String command) {
+public record NodeSetupScript(String sql, String hba, String command, boolean inContainer) {
   public static final String ROLES_SQL = loadRolesSql();
 
   /**
@@ -38,7 +39,11 @@ public record NodeSetupScript(String sql, String hba, String command) {
     String command =
         "echo '%1$s' >>\"$(%2$s 'SHOW hba_file')\" && %2$s 'SELECT pg_reload_conf()'"
             .formatted(hbaLine.replace("'", "'\\''"), "psql -p " + port + " -XAtc");
-    return new NodeSetupScript(sql, hbaLine, command);
+    return new NodeSetupScript(sql, hbaLine, command, false);
+  }
+
+  public NodeSetupScript withInContainer(boolean value) {
+    return new NodeSetupScript(sql, hba, command, value);
   }
 
   /** Quotes an identifier where necessary (PostgreSQL manual, 4.1.1). */

@@ -10,6 +10,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -107,7 +109,15 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
                 null, hostOrLocalhost, port, database, user, null, null, null, null, null, null));
     String localAddress = host == null ? localAddress() : localAddress(serverNode.address());
     return NodeSetupScript.of(
-        serverNode.user(), serverNode.database(), localAddress, serverNode.address().port());
+            serverNode.user(), serverNode.database(), localAddress, serverNode.address().port())
+        .withInContainer(runsInContainer());
+  }
+
+  /** Recognizes Kubernetes, Docker and Podman. */
+  private static boolean runsInContainer() {
+    return System.getenv("KUBERNETES_SERVICE_HOST") != null
+        || Files.exists(Path.of("/.dockerenv"))
+        || Files.exists(Path.of("/run/.containerenv"));
   }
 
   /** Without {@code pg_monitor}, every server appears to have no standbys. */
