@@ -116,6 +116,11 @@ public final class ApiClient {
     write("DELETE", path, JSON_MEDIA_TYPE, new byte[0], null);
   }
 
+  /** Deletes an inventory object, whatever its version. */
+  public void deleteAnyVersion(String path) {
+    write("DELETE", path, JSON_MEDIA_TYPE, new byte[0], "*");
+  }
+
   private JsonNode write(
       String method, String path, String mediaType, byte[] body, @Nullable String etag) {
     Reply reply =

@@ -29,10 +29,11 @@ public final class JsonTrees {
     return array.valueStream().filter(it -> it.path("name").asText().equals(name)).findFirst();
   }
 
-  /** Returns a missing node if the text is not a JSON object. */
+  /** Returns a missing node if the text is not a JSON object or array. */
   static JsonNode parse(String text) {
     try (JsonParser parser = JSON_FACTORY.createParser(text)) {
-      return parser.nextToken() == JsonToken.START_OBJECT ? readNode(parser) : NODES.missingNode();
+      JsonToken first = parser.nextToken();
+      return first != null && first.isStructStart() ? readNode(parser) : NODES.missingNode();
     } catch (IOException e) {
       return NODES.missingNode();
     }

@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows the quickstart on Debian hosts with real sshd, then breaks and repairs the result. Each
- * stage builds on the last.
+ * Follows the quickstart on Debian hosts with real sshd, then breaks, repairs and releases the
+ * result. Each stage builds on the last.
  */
-@Timeout(value = 12, unit = TimeUnit.MINUTES)
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("setup")
 @Tag("fault")
 final class SetupIT {
@@ -27,6 +27,12 @@ final class SetupIT {
       "find /etc/postgresql /etc/sudoers.d /etc/failover-host /usr/local/bin ~postgres/.ssh ~postgres/.pgpass* -type f -printf '%p %C@\\n' 2>&1 | sort";
   private static final String STREAMING_SQL =
       "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum'";
+  private static final String HBA_FILE = "/etc/postgresql/*/main/pg_hba.conf";
+  private static final String REMAINS_COMMAND =
+      "find /etc/sudoers.d /etc/failover-host /usr/local/bin ~postgres/.ssh/authorized_keys ~postgres/.rejoin-* ! -type d 2>/dev/null | grep -E 'failover|postgres' || true;"
+          + " grep -shE 'failover|wal_keep_size' ~postgres/.pgpass* ~postgres/*/main/postgresql.auto.conf "
+          + HBA_FILE
+          + " || true";
 
   @TempDir private Path directory;
   private DebianHosts hosts;
@@ -38,16 +44,23 @@ final class SetupIT {
       hosts = startedHosts;
       hosts.awaitReady();
       imitateSystemd(3);
-      hosts.start("./failover start", "FAILOVER_OBSERVER_REGION=eu-north-1");
+      hosts.start("./failover start", "FAILOVER_INSTANCE_REGION=eu-north-1");
       String setupCommand = quickstartCommand();
 
+      putPasswordInConnectionString(2);
+
       refusesWithoutChangingAnything(setupCommand);
+      grantsNothingToOtherUsers(setupCommand);
       continuesAfterAPrintedScript(setupCommand);
       secondRunChangesNothing(setupCommand);
       keyRunsOnlyTheHostScript();
       reportsAndRepairsBrokenHosts();
+      provesTheSudoRule();
       recoversWithoutACopy();
       addsAStandbyThatHaproxyLacks();
+      retiresAStandbyThatKeepsStreaming();
+      retiresADeadHostAndCleansItLater();
+      continuesAnInterruptedRelease();
     }
   }
 
@@ -59,8 +72,26 @@ final class SetupIT {
     hosts.asRoot(3, "/usr/sbin/sshd");
     assertThat(runCli(2, setupCommand.replace("--restart on", "")))
         .contains("--restart on or --restart off");
+    assertThat(runCli(3, "setup 10.77.0.4 --name crm --region dc1 --yes"))
+        .contains("listen_addresses = 'localhost'");
     assertThat(fileListing()).isEqualTo(before);
     assertThat(hosts.psql(1, "SELECT rolname FROM pg_roles;")).doesNotContain("failover");
+  }
+
+  private void grantsNothingToOtherUsers(String setupCommand) throws IOException {
+    hosts.asRoot(1, "mkdir /etc/other; echo '# unrelated' >/etc/other/pg_hba.conf");
+    hosts.psql(1, "ALTER SYSTEM SET hba_file = '/etc/other/pg_hba.conf';");
+    assertThat(runCli(1, setupCommand)).contains("postgres cannot replace /etc/other/pg_hba.conf");
+    assertThat(hosts.asRoot(1, "cat /etc/other/*")).isEqualTo("# unrelated\n");
+
+    hosts.psql(
+        1,
+        "ALTER SYSTEM RESET hba_file; CREATE ROLE failover_act; CREATE USER clerk IN ROLE failover_act;");
+    assertThat(runCli(1, setupCommand))
+        .contains("clerk through failover_act", "Nothing was changed");
+    hosts.psql(1, "DROP ROLE clerk, failover_act;");
+    // The standard file may belong to root.
+    hosts.asRoot(1, "chown root " + HBA_FILE);
   }
 
   private void continuesAfterAPrintedScript(String setupCommand) throws IOException {
@@ -75,6 +106,11 @@ final class SetupIT {
         .doesNotContain("Configure billing-1", "not verified")
         .containsPattern("billing +ready ");
     assertThat(fileListing()).contains("pg_hba.conf.before-failover-");
+    assertThat(output).contains("No alert will be sent");
+    assertThat(hosts.psql(2, "SHOW primary_conninfo;"))
+        .contains("passfile")
+        .doesNotContain("copied");
+    assertThat(hosts.asRoot(1, "stat -c '%U:%G %a' " + HBA_FILE)).isEqualTo("root:postgres 640\n");
     int start = output.indexOf("listen billing");
     Path haproxyConfig =
         Files.writeString(
@@ -146,6 +182,12 @@ final class SetupIT {
     runCli(0, REPAIR_COMMAND);
   }
 
+  private void provesTheSudoRule() throws IOException {
+    hosts.asRoot(3, "echo 'postgres ALL=(ALL) ALL' >/etc/sudoers.d/later");
+    assertThat(runCli(1, REPAIR_COMMAND)).contains("has no effect for postgres", "no later rule");
+    hosts.asRoot(3, "rm /etc/sudoers.d/later");
+  }
+
   private void recoversWithoutACopy() throws IOException {
     hosts.psql(1, "CREATE TABLE invoice AS SELECT generate_series(1, 500000) AS id;");
     hosts.asRoot(1, "ip link set eth0 down; pkill -KILL -u postgres");
@@ -173,9 +215,95 @@ final class SetupIT {
   }
 
   private void addsAStandbyThatHaproxyLacks() throws IOException {
-    assertThat(runCli(0, "setup 10.77.0.4 --standby-of billing --region us-west-2 --yes"))
-        .contains("server billing-4", "load-balancer-incomplete on billing-4");
+    assertThat(runCli(0, "setup 10.77.0.4 --standby-of billing --region dc4 --yes"))
+        .contains(
+            "Create the region dc4", "server billing-4", "load-balancer-incomplete on billing-4");
     hosts.awaitRow(4, "SELECT count(*) FROM invoice", "500000");
+  }
+
+  private void retiresAStandbyThatKeepsStreaming() throws IOException {
+    // From here on, replication depends on the rules of setup.
+    for (int host = 1; host <= 4; host++) {
+      hosts.asRoot(
+          host, "sed -i '/copier 10.77.0.0.24/d; $a host billing app 10.9.0.0/16 md5' " + HBA_FILE);
+    }
+    int primary = hosts.awaitPrimary(1, 2, 3);
+    assertThat(runCli(3, "release billing billing-" + primary + " --yes"))
+        .contains("is the primary");
+
+    assertThat(runCli(0, "release billing billing-4 --yes"))
+        .contains("Remove the line 'server billing-4", "What stays");
+
+    assertThat(hosts.asRoot(4, REMAINS_COMMAND).lines())
+        .allMatch(line -> line.endsWith("rules of the primary"));
+    assertThat(runCli(0, REPAIR_COMMAND))
+        .contains("Nothing to change.")
+        .doesNotContain("billing-4");
+    assertReplicationReconnects(primary, "3");
+    hosts.awaitRow(primary, STREAMING_SQL, "2");
+  }
+
+  private void retiresADeadHostAndCleansItLater() throws IOException {
+    if (hosts.awaitPrimary(1, 2, 3) != 1) {
+      hosts.awaitOutput(
+          "./failover switchover billing --target billing-1 --reason test --yes",
+          "",
+          "Status: completed");
+      hosts.awaitRow(1, STREAMING_SQL, "2");
+    }
+    assertThat(runCli(3, "release --host 10.77.0.3 --yes")).contains("still in the inventory");
+    hosts.asRoot(3, "pkill sshd; pkill -KILL -u postgres");
+    hosts.awaitOutput("./failover release billing --dry-run", "", "retire it first");
+
+    assertThat(runCli(0, "release billing billing-3 --yes"))
+        .contains("release --host 10.77.0.3:5432");
+
+    assertThat(hosts.asRoot(1, "cat ~postgres/.pgpass /etc/failover-host/5432.conf " + HBA_FILE))
+        .doesNotContain("10.77.0.3");
+    hosts.asRoot(3, "/usr/sbin/sshd");
+    runCli(0, "release --host 10.77.0.3 --yes");
+    assertThat(hosts.asRoot(3, REMAINS_COMMAND)).isEmpty();
+  }
+
+  private void continuesAnInterruptedRelease() throws IOException {
+    String before = fileListing();
+    assertThat(runCli(0, "release billing --dry-run"))
+        .contains("Drop the role failover_watch", "wal_log_hints");
+    assertThat(fileListing()).isEqualTo(before);
+    hosts.asRoot(1, "mount -o remount,bind,ro /usr/local/bin");
+    assertThat(runCli(1, "release billing --yes")).contains("run the same command again");
+    hosts.asRoot(1, "mount -o remount,bind,rw /usr/local/bin");
+
+    assertThat(runCli(0, "release billing --yes"))
+        .contains("server billing-1 10.77.0.1:5432 check");
+
+    assertThat(runCli(0, "list")).doesNotContain("billing");
+    assertThat(hosts.psql(1, "SELECT rolname FROM pg_roles; SHOW synchronous_standby_names;"))
+        .doesNotContain("failover");
+    assertThat(hosts.asRoot(1, REMAINS_COMMAND)).isEmpty();
+    assertThat(hosts.asRoot(2, REMAINS_COMMAND))
+        .isEqualTo("/var/lib/postgresql/.ssh/authorized_keys\n");
+    assertThat(hosts.asRoot(2, "cat ~postgres/.ssh/authorized_keys"))
+        .isEqualTo(hosts.asRoot(2, "cat ~dba/.ssh/authorized_keys"));
+    assertThat(hosts.asRoot(1, "cat " + HBA_FILE)).contains("host billing app");
+    assertReplicationReconnects(
+        1, hosts.psql(1, "SELECT count(*) FROM pg_stat_replication;").strip());
+    hosts.psql(1, "INSERT INTO invoice VALUES (0);");
+    hosts.awaitRow(2, "SELECT count(*) FROM invoice", "500001");
+  }
+
+  private void assertReplicationReconnects(int primary, String standbys) throws IOException {
+    hosts.psql(primary, "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_replication;");
+    hosts.awaitRow(
+        primary, "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'", standbys);
+  }
+
+  private void putPasswordInConnectionString(int host) throws IOException {
+    hosts.shell(host, "rm ~/.pgpass");
+    hosts.psql(
+        host,
+        "ALTER SYSTEM SET primary_conninfo = 'host=10.77.0.1 user=copier password=copied'; SELECT pg_reload_conf();");
+    assertReplicationReconnects(1, "2");
   }
 
   /** The hosts have no systemd. This stand-in still needs the real sudo rule. */
@@ -186,6 +314,7 @@ final class SetupIT {
         install /dev/stdin /usr/local/bin/systemctl <<'END'
         #!/bin/sh
         [ "$1" != show ] || exec echo LoadState=loaded
+        [ "$1" != is-active ] || exec echo active
         [ "$(id -u)" = 0 ] && exec pg_ctlcluster --skip-systemctl-redirect "${2#*@}" "$1"
         END
         """);

@@ -7,6 +7,7 @@ public final class ClientCommands {
   public static final List<Class<?>> ALL_COMMANDS =
       List.of(
           SetupCommand.class,
+          ReleaseCommand.class,
           ListCommand.class,
           ShowCommand.class,
           ReadinessCommand.class,

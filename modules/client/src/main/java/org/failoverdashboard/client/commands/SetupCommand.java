@@ -3,22 +3,21 @@ package org.failoverdashboard.client.commands;
 import static org.failoverdashboard.client.commands.Fields.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ClientCommand;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
 import org.failoverdashboard.client.ExitStatus;
-import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.client.Terminal;
+import org.failoverdashboard.client.setup.InstanceLogins;
 import org.failoverdashboard.client.setup.SetupOptions;
 import org.failoverdashboard.client.setup.SetupPlan;
 import org.failoverdashboard.client.setup.SetupPlanner;
@@ -69,16 +68,14 @@ final class SetupCommand extends ClientCommand {
                     session.time(),
                     false)
                 : session);
-    SetupPlan plan = planSetup(session, jobs);
+    SetupPlan plan =
+        inspectHosts(
+            session,
+            () ->
+                new SetupPlanner(session, options, terminal.interactive() && !confirmation.yes)
+                    .plan(jobs));
     if (confirmation.dryRun || print != null) {
-      ObjectNode result = JsonTrees.object().put("cluster", plan.cluster());
-      ArrayNode steps = result.putArray("steps");
-      for (SetupPlan.Step step : plan.steps()) {
-        step.details()
-            .forEach(steps.addObject().put("title", step.title()).putArray("details")::add);
-      }
-      plan.warnings().forEach(result.putArray("warnings")::add);
-      session.printResult(result, plan + "\n\nNothing was changed.");
+      session.printResult(plan.toJson(), plan + "\n\nNothing was changed.");
       if (print != null && !confirmation.dryRun) {
         writeScripts(session, plan, print);
       }
@@ -88,22 +85,24 @@ final class SetupCommand extends ClientCommand {
     if (!plan.steps().isEmpty()) {
       confirmation.require(
           session, "Apply this plan? A copy of each edited file is kept next to it.");
-      plan.steps().forEach(step -> applyStep(session, step));
+      plan.steps().forEach(step -> step.apply(session));
     }
+    plan.resumeHostChecks().run();
     JsonNode readiness = verifyReadiness(session, plan.cluster());
+    boolean admitted = verifyInstances(session, plan);
     printHaproxy(session, plan);
-    if (isProtected(readiness) && wantsDrill(terminal, plan)) {
+    if (admitted && isProtected(readiness) && wantsDrill(terminal, plan)) {
       jobs.drill(plan.cluster());
       readiness = verifyReadiness(session, plan.cluster());
     }
     session.printResult(readiness, ReadinessCommand.describeCluster(readiness));
-    return isProtected(readiness) ? ExitStatus.OK : ExitStatus.REFUSED;
+    return admitted && isProtected(readiness) ? ExitStatus.OK : ExitStatus.REFUSED;
   }
 
-  private SetupPlan planSetup(ClientSession session, SetupJobs jobs) {
+  static <T> T inspectHosts(ClientSession session, Supplier<T> planner) {
     session.printMessage("Inspecting the hosts ...");
     try {
-      return new SetupPlanner(session, options).plan(jobs);
+      return planner.get();
     } catch (ClientException e) {
       throw new ClientException(e.status(), e.getMessage() + "\nNothing was changed.", e);
     } catch (InvalidInputException e) {
@@ -111,17 +110,23 @@ final class SetupCommand extends ClientCommand {
     }
   }
 
-  private static void applyStep(ClientSession session, SetupPlan.Step step) {
-    session.printMessage("==> " + step.title());
-    try {
-      step.action().run();
-    } catch (ClientException e) {
-      throw new ClientException(
-          e.status(),
-          e.getMessage()
-              + "\nThe earlier steps stay in effect. Fix the cause, and run the same command again to continue.",
-          e);
+  /** Any instance may become the leader, so each must be able to log in. */
+  private static boolean verifyInstances(ClientSession session, SetupPlan plan) {
+    Supplier<InstanceLogins> current =
+        () ->
+            InstanceLogins.of(session.api().get("/instances"), plan.cluster(), plan.runningNodes());
+    if (session.await(SETTLE_TIME, () -> current.get().allPassed())) {
+      return true;
     }
+    InstanceLogins logins = current.get();
+    logins.failures().forEach(session::printMessage);
+    logins
+        .unverified()
+        .forEach(name ->
+            session.printMessage(
+                "The logins of the instance %s are not verified, because no report arrived through Redis. Run setup with its --url."
+                    .formatted(name)));
+    return logins.failures().isEmpty();
   }
 
   /** Repeats the checks for a while, because the last changes take a moment to reach every node. */
@@ -147,7 +152,8 @@ final class SetupCommand extends ClientCommand {
       if (text(setting, "client").equals("HAProxy")) {
         session.printMessage(
             "\nPut this section in haproxy.cfg, reload HAProxy, and connect your clients to it:\n\n"
-                + text(setting, "text").replace("DASHBOARD_HOST", plan.dashboardAddress()));
+                + text(setting, "text").replace("DASHBOARD_HOST", plan.dashboardAddress())
+                + "\nagent-addr is the responding instance. With containers or several instances, use their published or shared address.\n");
       }
     }
   }

@@ -2,8 +2,6 @@ package org.failoverdashboard.client.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +17,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.client.setup.ClusterLayout.Member;
+import org.failoverdashboard.common.network.CidrRange;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.edits.ClusterDiscovery;
 import org.failoverdashboard.regions.api.edits.ClusterDiscovery.DiscoveredCluster;
@@ -34,8 +33,12 @@ final class ClusterFinder {
   private final SetupOptions options;
   private final JsonNode registeredClusters;
   private final Map<HostPort, HostReport> reportsByAddress = new HashMap<>();
+  private final Map<String, String> addressOverrides = new HashMap<>();
+  private final Map<String, String> proposedNames = new HashMap<>();
+  private final ServerAddress server;
 
-  ClusterFinder(OperatorSsh ssh, SetupOptions options, JsonNode inventory) {
+  ClusterFinder(OperatorSsh ssh, SetupOptions options, ServerAddress server, JsonNode inventory) {
+    this.server = server;
     this.ssh = ssh;
     this.options = options;
     this.registeredClusters = inventory.path("clusters");
@@ -44,7 +47,74 @@ final class ClusterFinder {
   /**
    * @param newName asked only if the cluster is not in the inventory
    */
-  ClusterLayout find(HostPort start, Supplier<String> newName) {
+  ClusterLayout find(Supplier<String> newName) {
+    options.addresses.forEach((key, value) -> addressOverrides.put(key, resolveOverride(value)));
+    ClusterLayout cluster =
+        findFrom(new HostPort(ssh.resolveAlias(server.host()), server.port()), newName);
+    cluster.newMembers().forEach(ClusterFinder::requireListening);
+    return new ClusterLayout(
+        cluster.name(),
+        cluster.inventory(),
+        cluster.members().stream()
+            .map(it -> cluster.newMembers().contains(it) ? withHostName(cluster, it) : it)
+            .toList());
+  }
+
+  /** Returns the name that discovery proposed for each new node. It remains valid in --regions. */
+  Map<String, String> proposedNames() {
+    return proposedNames;
+  }
+
+  private String resolveOverride(String value) {
+    ServerAddress address = ServerAddress.parse(value, server.port());
+    if (address.user() != null) {
+      throw ClientException.usage(
+          "--addresses takes no user. Set it for that host in your SSH configuration.");
+    }
+    String realHost = ssh.resolveAlias(address.host());
+    return (ServerAddress.resolve(address.host()).isEmpty() ? realHost : address.host())
+        + ":"
+        + address.port();
+  }
+
+  private Member withHostName(ClusterLayout cluster, Member member) {
+    List<String> taken =
+        cluster.membersExcept(member).stream()
+            .flatMap(it -> Stream.of(it.name(), it.report().value("host_name")))
+            .toList();
+    String name =
+        NodeNames.choose(
+            cluster.name(),
+            member.name(),
+            member.report().server().map(ServerFacts::ownName).orElse(""),
+            member.report().value("host_name"),
+            server.isIpAddress(),
+            taken);
+    proposedNames.put(name, member.name());
+    return member.withName(name);
+  }
+
+  private static void requireListening(Member member) {
+    for (String setting : member.report().values("listen_addresses")) {
+      if (!member.needsCopy()
+          && setting.matches("(localhost|127\\.0\\.0\\.1|::1|[, ])*")
+          && member.ipAddresses().stream().noneMatch(CidrRange::isLoopback)) {
+        throw ClientException.refused(
+            "%s has listen_addresses = '%s', so no other host can connect. Add its address or '*' to that setting, and restart PostgreSQL."
+                .formatted(member.address(), setting));
+      }
+    }
+  }
+
+  static void requireValidHba(HostPort address, HostReport report) {
+    if (!report.value("hba_error").isEmpty()) {
+      throw ClientException.refused(
+          "pg_hba.conf on %s cannot be reloaded: %s. Correct it first."
+              .formatted(address.host(), report.value("hba_error")));
+    }
+  }
+
+  private ClusterLayout findFrom(HostPort start, Supplier<String> newName) {
     Optional<JsonNode> registeredCluster = findByAddress(List.of(start));
     if (options.standbyOf != null) {
       return withNewStandby(options.standbyOf, start, registeredCluster);
@@ -154,7 +224,7 @@ final class ClusterFinder {
                 null,
                 "",
                 null,
-                options.addresses,
+                addressOverrides,
                 true),
             start,
             startServer,
@@ -229,11 +299,7 @@ final class ClusterFinder {
             member.address()
                 + " runs another database than the primary. Correct the node's address, or stop that server.");
       }
-      if (!report.value("hba_error").isEmpty()) {
-        throw ClientException.refused(
-            "pg_hba.conf on %s cannot be reloaded: %s. Correct it first."
-                .formatted(member.address().host(), report.value("hba_error")));
-      }
+      requireValidHba(member.address(), report);
       if (report.values("host_key").isEmpty()) {
         throw ClientException.refused(
             "No SSH host key was found on "
@@ -291,11 +357,11 @@ final class ClusterFinder {
     return Optional.empty();
   }
 
-  private static HostPort address(JsonNode node) {
+  static HostPort address(JsonNode node) {
     return new HostPort(node.path("host").asText(), node.path("port").asInt(5432));
   }
 
-  private static HostPort replicationAddress(JsonNode node) {
+  static HostPort replicationAddress(JsonNode node) {
     return new HostPort(
         node.path("replication_host").asText(address(node).host()),
         node.path("replication_port").asInt(address(node).port()));
@@ -305,16 +371,10 @@ final class ClusterFinder {
   private static List<String> ipAddresses(HostPort... addresses) {
     Set<String> resolvedAddresses = new TreeSet<>();
     for (HostPort address : addresses) {
-      try {
-        Stream.of(InetAddress.getAllByName(address.host()))
-            .map(InetAddress::getHostAddress)
-            .forEach(resolvedAddresses::add);
-      } catch (UnknownHostException unknown) {
-        if (resolvedAddresses.isEmpty()) {
-          throw ClientException.failed(
-              "Cannot resolve " + address.host() + " for pg_hba.conf. Use its IP address.",
-              unknown);
-        }
+      resolvedAddresses.addAll(ServerAddress.resolve(address.host()));
+      if (resolvedAddresses.isEmpty()) {
+        throw ClientException.failed(
+            "Cannot resolve " + address.host() + " for pg_hba.conf. Use its IP address.");
       }
     }
     return List.copyOf(resolvedAddresses);

@@ -30,7 +30,12 @@ record ClusterLayout(String name, JsonNode inventory, List<Member> members) {
       List<String> ipAddresses,
       HostReport report,
       boolean skipped,
-      boolean needsCopy) {}
+      boolean needsCopy) {
+    Member withName(String newName) {
+      return new Member(
+          newName, address, replicationAddress, ipAddresses, report, skipped, needsCopy);
+    }
+  }
 
   Member primary() {
     return members.getFirst();
@@ -38,6 +43,10 @@ record ClusterLayout(String name, JsonNode inventory, List<Member> members) {
 
   List<Member> reachableMembers() {
     return members.stream().filter(member -> !member.skipped()).toList();
+  }
+
+  List<Member> membersExcept(Member excluded) {
+    return members.stream().filter(member -> !member.equals(excluded)).toList();
   }
 
   /** Returns a node's entry in the inventory; a missing node for a new one. */

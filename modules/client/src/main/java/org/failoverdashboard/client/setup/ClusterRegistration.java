@@ -39,6 +39,10 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
         "its address for " + member.address().host());
   }
 
+  boolean runsInContainer() {
+    return session.api().get("/admission").path("in_container").asBoolean();
+  }
+
   private static String requireMatch(String response, String pattern, String description) {
     return Pattern.compile(pattern)
         .matcher(response)
@@ -76,11 +80,26 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
             .put("replication_port", member.replicationAddress().port());
       }
       if (!cluster.inventory().isMissingNode()) {
-        retry(() -> session.api().post(path("nodes?check=" + !member.needsCopy()), node));
+        register(() -> session.api().post(path("nodes?check=" + !member.needsCopy()), node));
       }
     }
     if (cluster.inventory().isMissingNode()) {
-      retry(() -> session.api().post("/clusters", newCluster));
+      register(() -> session.api().post("/clusters", newCluster));
+    }
+  }
+
+  /** Address translation shows only here, when the server names the address that it rejects. */
+  private void register(Runnable request) {
+    try {
+      retry(request);
+    } catch (ApiException e) {
+      if (!String.valueOf(e.getMessage()).contains("pg_hba.conf")) {
+        throw e;
+      }
+      throw new ClientException(
+          e.status(),
+          e.getMessage() + "\nAdmit that address, or its range, with --dashboard-addresses.",
+          e);
     }
   }
 

@@ -31,22 +31,17 @@ record HostConfiguration(
             .set("PUBLIC_KEY", publicKey)
             .set("OWN_RULES", hbaRules(member, true))
             .set("OTHER_RULES", hbaRules(member, false))
-            .set("PASSWORD_LINES", passwordLines())
+            .set("PASSWORD_LINES", passwordLines(upstream))
             .set("PASSFILE", upstream.flatMap(it -> it.value("passfile")).orElse(""))
             .set("SCRIPT_SETTINGS", scriptSettings());
     if (member.equals(cluster.primary())) {
       script
           .set("DATABASE", cluster.database())
+          .set("MONITORING_USER", accounts.monitoring.role().name())
           .set("ROLES_SQL", accounts.sql())
           .set("ROLES_DESCRIPTION", accounts.description());
     }
-    if (upstream.isPresent()
-        && !cluster.hasOwnStandbyNames()
-        && member.report().server().filter(it -> !it.ownName().equals(member.name())).isPresent()) {
-      script
-          .set("FORMER_CONNINFO", member.report().value("primary_conninfo"))
-          .set("CONNINFO", upstream.get().withApplicationName(member.name()).format());
-    }
+    upstream.ifPresent(it -> changeUpstream(script, member, it));
     if (member.needsCopy()) {
       HostReport primary = cluster.primary().report();
       script
@@ -60,6 +55,41 @@ record HostConfiguration(
         .set("HOST_SCRIPT", ShellScript.resource("failover-host.sh"))
         .set("REJOIN_SCRIPT", ShellScript.resource("rejoin.sh"))
         .render("configure.sh");
+  }
+
+  /**
+   * A password in primary_conninfo would reach the server log when a failover repoints the standby.
+   */
+  private void changeUpstream(ShellScript script, Member member, ConnectionString upstream) {
+    ConnectionString changed = upstream;
+    List<String> changes = new ArrayList<>();
+    if (!cluster.hasOwnStandbyNames()
+        && member.report().server().filter(it -> !it.ownName().equals(member.name())).isPresent()) {
+      changed = changed.withApplicationName(member.name());
+      changes.add("use the node name as application_name");
+    }
+    if (upstream.value("password").isPresent() && canUsePasswordFile(upstream)) {
+      changed = changed.withPasswordFile(member.report().value("home") + "/.pgpass");
+      changes.add("move the password to .pgpass");
+      script.set("PASSFILE", "");
+    }
+    if (!changes.isEmpty()) {
+      script
+          .set("FORMER_CONNINFO", member.report().value("primary_conninfo"))
+          .set("CONNINFO", changed.format())
+          .set("CONNINFO_DESCRIPTION", "In primary_conninfo, " + String.join(" and ", changes));
+    }
+  }
+
+  /** A service file may hold another password or port, and a socket has no line in the file. */
+  private boolean canUsePasswordFile(ConnectionString upstream) {
+    return upstream.value("service").isEmpty()
+        && !upstream.addresses().isEmpty()
+        && accounts.replicationAccounts.stream().anyMatch(it -> streamsAs(upstream, it));
+  }
+
+  private static boolean streamsAs(ConnectionString upstream, Account account) {
+    return upstream.value("user").filter(account.role().name()::equals).isPresent();
   }
 
   private String hbaRules(Member member, boolean createdBySetup) {
@@ -89,21 +119,16 @@ record HostConfiguration(
       String user = NodeSetupScript.inFile(account.role().name());
       String authMethod = account.role().authenticationMethod();
       return addresses.stream()
-          .map(address -> String.join(" ", type, database, user, toCidr(address), authMethod));
+          .map(address ->
+              String.join(
+                  " ", type, database, user, DashboardAddresses.toCidr(address), authMethod));
     }
-  }
-
-  private static String toCidr(String address) {
-    if (address.contains("/")) {
-      return address;
-    }
-    return address + (address.contains(":") ? "/128" : "/32");
   }
 
   /**
    * Each line names its server, because other clusters on the host may have roles of the same name.
    */
-  private String passwordLines() {
+  private String passwordLines(Optional<ConnectionString> upstream) {
     List<Account> storedAccounts = new ArrayList<>(accounts.replicationAccounts);
     storedAccounts.add(accounts.rewind);
     if (accounts.monitoring.role().createdBySetup()) {
@@ -115,6 +140,11 @@ record HostConfiguration(
       if (password != null) {
         String credentials = escape(account.role().name(), ":") + ":" + escape(password, ":");
         peerAddresses().forEach(peer -> lines.add(peer + ":*:" + credentials));
+        // A standby may know its upstream server by another name.
+        upstream.filter(it -> streamsAs(it, account)).stream()
+            .flatMap(it -> it.addresses().stream())
+            .forEach(
+                it -> lines.add(escape(it.host(), ":") + ":" + it.port() + ":*:" + credentials));
       }
     }
     return sortedLines(lines.stream());
@@ -123,7 +153,9 @@ record HostConfiguration(
   private String scriptSettings() {
     return new ShellScript()
         .set("REPLICATION", connectionString(accounts.replicationAccounts.getFirst()))
-        .set("REWIND", connectionString(accounts.rewind) + " dbname=" + cluster.database())
+        .set(
+            "REWIND",
+            connectionString(accounts.rewind) + " dbname=" + escape(cluster.database(), "' "))
         .set("PEERS", peerAddresses().collect(Collectors.joining(" ")))
         .set("DASHBOARD_ADDRESSES", String.join(" ", dashboardAddresses))
         .assignments();

@@ -8,14 +8,18 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.client.ClientException;
+import org.failoverdashboard.client.Terminal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,25 +30,26 @@ final class OperatorSsh {
   private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(3);
   private static final int SSH_ERROR_EXIT_CODE = 255;
   private static final int MAX_OUTPUT_BYTES = 4_000_000;
+  private static final Pattern SUDO_ERROR_PATTERN =
+      Pattern.compile("(?m)^(sudo(-rs)?:|env: .?sudo|Sorry, user|\\S+ is not in the sudoers)");
 
   private record Exit(int code, String output, String errors) {}
 
   private final List<String> command = new ArrayList<>(List.of("ssh", "-T"));
-  private final boolean interactive;
+  private final Terminal terminal;
   private final Map<String, String> aliasesByHost = new HashMap<>();
   private final Map<String, String> sudoPasswords = new HashMap<>();
+  private final Map<String, String> hostsByAlias = new HashMap<>();
+  private @Nullable String firstSudoPassword;
+  private @Nullable Boolean reusesSudoPassword;
 
-  OperatorSsh(@Nullable String user, List<String> options, boolean interactive) {
-    this.interactive = interactive;
+  OperatorSsh(@Nullable String user, List<String> options, Terminal terminal) {
+    this.terminal = terminal;
     if (user != null) {
       command.add("-l" + user);
     }
     options.forEach(option -> command.add("-o" + option));
-    command.addAll(
-        List.of(
-            "-oConnectTimeout=10",
-            "-oServerAliveInterval=10",
-            "-oBatchMode=" + (interactive ? "no" : "yes")));
+    command.addAll(List.of("-oConnectTimeout=10", "-oServerAliveInterval=10"));
   }
 
   /** Returns the real name of a host, which may be an alias in the SSH configuration. */
@@ -55,11 +60,34 @@ final class OperatorSsh {
   }
 
   int port(String host) {
-    return Integer.parseInt(readSshSetting(host, "port"));
+    return Integer.parseInt(readSshSetting(destination(host), "port"));
+  }
+
+  /** Uses the host's only alias if a direct login fails. With several, the operator must choose. */
+  private String destination(String host) {
+    return aliasesByHost.computeIfAbsent(
+        host,
+        _ -> {
+          List<String> aliases =
+              SshAliases.read(execute(host, "", "-v", "-G", "--", host).errors());
+          if (aliases.isEmpty()
+              || aliases.contains(host)
+              || execute(host, "", "-oBatchMode=yes", "--", host, "true").code() == 0) {
+            return host;
+          }
+          List<String> matches = aliases.stream().filter(alias -> leadsTo(alias, host)).toList();
+          return matches.size() == 1 ? matches.getFirst() : host;
+        });
+  }
+
+  private boolean leadsTo(String alias, String host) {
+    String target = hostsByAlias.computeIfAbsent(alias, _ -> readSshSetting(alias, "hostname"));
+    return target.equals(host)
+        || !Collections.disjoint(ServerAddress.resolve(target), ServerAddress.resolve(host));
   }
 
   private String readSshSetting(String host, String keyword) {
-    Exit exit = execute(host, "", "-G", "--", aliasesByHost.getOrDefault(host, host));
+    Exit exit = execute(host, "", "-G", "--", host);
     return exit.output()
         .lines()
         .filter(line -> line.startsWith(keyword + " "))
@@ -70,47 +98,86 @@ final class OperatorSsh {
 
   /** Returns the script's standard output. */
   String run(String host, String script, String argument) {
-    String password = sudoPasswords.get(host);
-    String sudoCommand = password == null ? "sudo -n" : "sudo -k -S -p \"\"";
-    String remoteCommand =
-        "sh -c '[ $(id -u) = 0 ] || exec env LC_ALL=C %1$s bash -s -- %2$s; exec bash -s -- %2$s'"
-            .formatted(sudoCommand, argument);
-    Exit exit =
-        execute(
-            host,
-            password == null ? script : password + "\n" + script,
-            "--",
-            aliasesByHost.getOrDefault(host, host),
-            remoteCommand);
+    Exit exit = runAsRoot(host, script, argument, sudoPasswords.get(host));
     if (exit.code() == 0) {
       return exit.output();
     }
-    if (password == null
-        && exit.errors().contains("sudo: a password is required")
+    if (!sudoPasswords.containsKey(host)
+        && needsSudoPassword(exit.errors())
         && askSudoPassword(host)) {
       return run(host, script, argument);
     }
     String advice =
-        exit.errors().contains("sudo")
+        SUDO_ERROR_PATTERN.matcher(exit.errors()).find()
             ? "\nYour SSH user needs sudo there. Without a terminal, sudo must not ask for a password."
             : "";
     throw ClientException.failed(
         exit.code() == SSH_ERROR_EXIT_CODE
-            ? "Cannot reach %1$s over SSH: %2$s\nCheck that 'ssh %1$s' works for you."
+            ? "Cannot reach %1$s over SSH: %2$s\nCheck that 'ssh %1$s' works for you, or that exactly one alias has that HostName."
                 .formatted(host, exit.errors())
-            : "Setup failed on " + host + ": " + exit.errors() + advice);
+            : "The script failed on " + host + ": " + exit.errors() + advice);
+  }
+
+  /** Recognizes the messages of sudo and sudo-rs, but not a script that quotes them. */
+  static boolean needsSudoPassword(String errors) {
+    return errors
+        .lines()
+        .anyMatch(line ->
+            line.matches("sudo(-rs)?: (a password|interactive authentication) is required.*"));
+  }
+
+  private Exit runAsRoot(String host, String script, String argument, @Nullable String password) {
+    String sudoCommand = password == null ? "sudo -n" : "sudo -k -S -p \"\"";
+    String remoteCommand =
+        "sh -c '[ $(id -u) = 0 ] || exec env LC_ALL=C %1$s bash -s -- %2$s; exec bash -s -- %2$s'"
+            .formatted(sudoCommand, argument);
+    return execute(
+        host,
+        password == null ? script : password + "\n" + script,
+        "-oBatchMode=" + (terminal.interactive() ? "no" : "yes"),
+        "--",
+        destination(host),
+        remoteCommand);
   }
 
   private boolean askSudoPassword(String host) {
     Console console = System.console();
-    char[] password =
-        interactive && console != null
-            ? console.readPassword("Your sudo password on %s: ", host)
-            : null;
-    if (password != null) {
-      sudoPasswords.put(host, new String(password));
+    if (!terminal.interactive() || console == null) {
+      return false;
     }
-    return password != null;
+    if (firstSudoPassword != null) {
+      if (reusesSudoPassword == null) {
+        reusesSudoPassword = terminal.confirm("Use the same sudo password on the other hosts?");
+      }
+      if (reusesSudoPassword && trySudoPassword(host, firstSudoPassword)) {
+        return true;
+      }
+    }
+    char[] typed = console.readPassword("Your sudo password on %s: ", host);
+    if (typed == null) {
+      return false;
+    }
+    String password = new String(typed);
+    if (!trySudoPassword(host, password)) {
+      throw ClientException.failed(
+          "sudo refused your password or your user on "
+              + host
+              + ". Check that 'sudo bash' works there.");
+    }
+    firstSudoPassword = Objects.requireNonNullElse(firstSudoPassword, password);
+    return true;
+  }
+
+  /**
+   * Sends no script, because sudo would try its lines as further passwords, and might lock the
+   * account.
+   */
+  private boolean trySudoPassword(String host, String password) {
+    boolean accepted = runAsRoot(host, "", "", password).code() == 0;
+    if (accepted) {
+      sudoPasswords.put(host, password);
+    }
+    return accepted;
   }
 
   private Exit execute(String host, String input, String... arguments) {

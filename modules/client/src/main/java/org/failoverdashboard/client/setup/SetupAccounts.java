@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SetupAccounts {
   static final String REWIND_ROLE = "failover_rewind";
-  private static final String REPLICATION_ROLE = "failover_replicator";
+  static final String REPLICATION_ROLE = "failover_replicator";
   private static final int FIRST_VERSION_WITH_PARAMETER_GRANTS = 15;
 
   /**

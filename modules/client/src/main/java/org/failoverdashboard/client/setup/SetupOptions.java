@@ -2,7 +2,6 @@ package org.failoverdashboard.client.setup;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +36,7 @@ public final class SetupOptions {
   @Option(
       names = "--region",
       paramLabel = "CODE",
-      description = "The region of new nodes, such as eu-central-1.")
+      description = "The region of new nodes, such as eu-central-1. A new one is created.")
   @Nullable String region;
 
   @Option(
@@ -86,9 +85,9 @@ public final class SetupOptions {
 
   @Option(
       names = "--addresses",
-      paramLabel = "FROM=HOST:PORT",
+      paramLabel = "FROM=HOST[:PORT]",
       split = ",",
-      description = "Replace discovered addresses.")
+      description = "Replace discovered addresses. HOST may be an SSH alias.")
   Map<String, String> addresses = new HashMap<>();
 
   @Option(
@@ -116,6 +115,13 @@ public final class SetupOptions {
       description = "An option for your ssh, such as Port=2222. Repeatable.")
   List<String> sshOptions = new ArrayList<>();
 
+  @Option(
+      names = "--alert-url",
+      paramLabel = "URL",
+      description =
+          "A Slack, Teams, Alertmanager or webhook URL, if no notification channel exists.")
+  @Nullable String alertUrl;
+
   void validate() {
     if (maxLossBytes != null && (maxLossBytes < 1 || durability != Durability.ASYNC)) {
       throw ClientException.usage(
@@ -126,19 +132,11 @@ public final class SetupOptions {
           "--user must consist of lower-case letters, digits and underscores.");
     }
     for (String address : dashboardAddresses) {
-      try {
-        String[] cidrParts = address.split("/", 2);
-        int addressBits = InetAddress.ofLiteral(cidrParts[0]).getAddress().length * Byte.SIZE;
-        if (!address.matches("[0-9a-fA-F:.]+(/\\d+)?")
-            || (cidrParts.length > 1 && Integer.parseInt(cidrParts[1]) > addressBits)) {
-          throw new IllegalArgumentException(address);
-        }
-      } catch (IllegalArgumentException e) {
+      if (!DashboardAddresses.isValid(address)) {
         throw ClientException.usage(
             "--dashboard-addresses takes IP addresses or ranges such as 10.0.0.0/24, not "
                 + address
-                + ".",
-            e);
+                + ".");
       }
     }
   }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.client.setup;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 
@@ -8,17 +9,18 @@ import java.util.Map;
  *
  * @param nodes a table of the nodes, for display
  * @param scripts the script of each host, by node name; they contain passwords
+ * @param runningNodes those that every instance must be able to log in to afterwards
+ * @param resumeHostChecks to be run after the steps, also if there are none
  */
 public record SetupPlan(
     String cluster,
     String nodes,
-    List<Step> steps,
+    List<PlanStep> steps,
     List<String> warnings,
     Map<String, String> scripts,
-    String dashboardAddress) {
-  /** One step, which is complete in itself, so that a later run can continue after it. */
-  public record Step(String title, List<String> details, Runnable action) {}
-
+    String dashboardAddress,
+    List<String> runningNodes,
+    Runnable resumeHostChecks) {
   /** Runs the maintenance jobs that setup needs, and returns when they have succeeded. */
   public interface Jobs {
     void rebuild(String cluster, String node);
@@ -26,15 +28,12 @@ public record SetupPlan(
     void restart(String cluster);
   }
 
+  public JsonNode toJson() {
+    return PlanStep.toJson(cluster, steps, warnings);
+  }
+
   @Override
   public String toString() {
-    StringBuilder text = new StringBuilder("Cluster " + cluster + "\n" + nodes + "\n");
-    for (int i = 0; i < steps.size(); i++) {
-      text.append("\n").append(i + 1).append(". ").append(steps.get(i).title());
-      steps.get(i).details().forEach(detail -> text.append("\n   - ").append(detail));
-    }
-    text.append(steps.isEmpty() ? "\nNothing to change." : "");
-    warnings.forEach(warning -> text.append("\nWarning: ").append(warning));
-    return text.toString();
+    return "Cluster " + cluster + "\n" + nodes + "\n" + PlanStep.format(steps, warnings);
   }
 }

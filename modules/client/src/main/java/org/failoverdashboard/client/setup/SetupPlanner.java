@@ -10,10 +10,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
@@ -22,17 +21,13 @@ import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.client.Table;
 import org.failoverdashboard.client.setup.ClusterLayout.Member;
 import org.failoverdashboard.client.setup.SetupOptions.Durability;
-import org.failoverdashboard.client.setup.SetupPlan.Step;
-import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.regions.api.edits.CloudRegions;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.failoverdashboard.regions.api.policy.Policy;
 
 /** Compares the hosts and the inventory with a protected cluster, and lists the missing steps. */
 public final class SetupPlanner {
-  private static final Pattern SERVER_PATTERN =
-      Pattern.compile("(?:(\\w[\\w.@-]*)@)?(\\w[\\w.-]*)(?::([1-9]\\d{0,4}))?");
-  private static final String CHANGE_PREFIX = "change: ";
   private static final long DEFAULT_MAX_LOSS_BYTES = 16L << 20;
 
   private final ApiClient api;
@@ -41,30 +36,26 @@ public final class SetupPlanner {
   private final OperatorSsh ssh;
   private final ClusterLayout cluster;
   private final ClusterRegistration registration;
-  private final List<Step> steps = new ArrayList<>();
+  private final List<PlanStep> steps = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
+  private final Map<Member, JsonNode> accessByMember = new LinkedHashMap<>();
+  private final Map<String, String> proposedNames;
 
-  /** Inspects the cluster. */
-  public SetupPlanner(ClientSession session, SetupOptions options) {
-    Matcher server = SERVER_PATTERN.matcher(options.server);
-    int port =
-        server.matches()
-            ? Integer.parseInt(Objects.requireNonNullElse(server.group(3), "5432"))
-            : 0;
-    if (port < 1 || port > 65_535) {
-      throw ClientException.usage(
-          options.server
-              + " is not a valid address. Use [USER@]HOST[:PORT], such as admin@db1.example.com.");
-    }
+  /**
+   * Inspects the cluster.
+   *
+   * @param attended whether to ask the questions that have a default
+   */
+  public SetupPlanner(ClientSession session, SetupOptions options, boolean attended) {
+    ServerAddress server = ServerAddress.parse(options.server, ServerAddress.DEFAULT_PORT);
     options.validate();
     this.api = session.api();
     this.options = options;
-    this.questions = new SetupQuestions(options, session.terminal());
-    this.ssh =
-        new OperatorSsh(server.group(1), options.sshOptions, session.terminal().interactive());
-    this.cluster =
-        new ClusterFinder(ssh, options, api.get("/inventory"))
-            .find(new HostPort(ssh.resolveAlias(server.group(2)), port), questions::askClusterName);
+    this.questions = new SetupQuestions(options, session.terminal(), attended);
+    this.ssh = new OperatorSsh(server.user(), options.sshOptions, session.terminal());
+    ClusterFinder finder = new ClusterFinder(ssh, options, server, api.get("/inventory"));
+    this.cluster = finder.find(questions::askClusterName);
+    this.proposedNames = finder.proposedNames();
     this.registration = new ClusterRegistration(session, cluster);
   }
 
@@ -72,15 +63,14 @@ public final class SetupPlanner {
   public SetupPlan plan(SetupPlan.Jobs jobs) {
     SetupAccounts accounts = new SetupAccounts(cluster, options.user, options.passwords());
     warnings.addAll(accounts.warnings);
-    Map<String, String> regionsByNode =
-        questions.askRegions(
-            cluster, api.get("/inventory").path("regions").findValuesAsText("code"));
+    Map<String, String> regionsByNode = questions.askRegions(cluster, proposedNames);
     Durability durability = questions.askDurability(cluster);
     String dashboardAddress = registration.dashboardAddress(cluster.primary());
     Map<String, String> scripts =
         planHosts(
             new HostConfiguration(
                 cluster, accounts, dashboardAddresses(), registration.publicKey()));
+    planRegions(regionsByNode.values());
     if (!cluster.newMembers().isEmpty()) {
       addStep(
           "Monitor " + formatNames(cluster.newMembers()),
@@ -91,6 +81,7 @@ public final class SetupPlanner {
     planPolicy(durability, firstSetup);
     planJobs(jobs);
     planSynchronousReplication(durability);
+    planAlerts(firstSetup);
     Table nodeTable = new Table("NODE", "ROLE", "ADDRESS", "REGION");
     for (Member member : cluster.members()) {
       String role = member.equals(cluster.primary()) ? "primary" : "standby";
@@ -106,22 +97,80 @@ public final class SetupPlanner {
         steps,
         warnings.stream().distinct().toList(),
         scripts,
-        dashboardAddress);
+        dashboardAddress,
+        cluster.members().stream()
+            .filter(it -> it.needsCopy() || it.report().server().isPresent())
+            .map(Member::name)
+            .toList(),
+        this::resumeHostChecks);
   }
 
   /** Keeps the addresses of earlier runs, which may belong to other instances. */
   private List<String> dashboardAddresses() {
-    List<String> previousAddresses =
+    List<String> detected = cluster.members().stream().map(registration::dashboardAddress).toList();
+    if (!options.dashboardAddresses.isEmpty()) {
+      return DashboardAddresses.merge(options.dashboardAddresses, detected);
+    }
+    List<String> previous =
         cluster.members().stream()
             .flatMap(it -> it.report().values("dashboard_address").stream())
+            .filter(DashboardAddresses::isValid)
             .toList();
-    Stream<String> addresses =
-        (options.dashboardAddresses.isEmpty() ? previousAddresses : options.dashboardAddresses)
-            .stream();
-    return Stream.concat(addresses, cluster.members().stream().map(registration::dashboardAddress))
-        .distinct()
-        .sorted()
-        .toList();
+    List<String> known = DashboardAddresses.merge(previous, detected);
+    Optional<String> gap =
+        DashboardAddresses.findGap(
+            known,
+            InstanceLogins.running(api.get("/instances")).size(),
+            registration.runsInContainer());
+    if (gap.isEmpty()) {
+      return known;
+    }
+    List<String> answer = questions.askDashboardAddresses(gap.get(), known);
+    if (answer.isEmpty()) {
+      warnings.add(
+          "%s, but pg_hba.conf admits only %s. Give a range with --dashboard-addresses."
+              .formatted(gap.get(), String.join(", ", known)));
+      return known;
+    }
+    return DashboardAddresses.merge(answer, detected);
+  }
+
+  private void planRegions(Collection<String> codes) {
+    List<String> existing = api.get("/inventory").path("regions").findValuesAsText("code");
+    for (String code : new TreeSet<>(codes)) {
+      if (!existing.contains(code) && CloudRegions.of(code).isEmpty()) {
+        addStep(
+            "Create the region " + code + "; set its place on the map later, under Inventory",
+            () ->
+                api.post(
+                    "/regions",
+                    JsonTrees.object().put("code", code).put("latitude", 0).put("longitude", 0)));
+      }
+    }
+  }
+
+  private void planAlerts(boolean firstSetup) {
+    if (!api.get("/alerting/channels").path("items").isEmpty()) {
+      if (options.alertUrl != null) {
+        warnings.add(
+            "--alert-url is not used, because a notification channel exists. Change it under Alerts.");
+      }
+      return;
+    }
+    String url = questions.askAlertUrl(firstSetup);
+    if (url.isEmpty()) {
+      warnings.add(
+          "No alert will be sent, because there is no notification channel. Add one with --alert-url, or under Alerts.");
+    } else {
+      addStep(
+          "Create the notification channel on-call",
+          () -> api.put("/alerting/channels/on-call", JsonTrees.object().put("address", url)));
+    }
+  }
+
+  /** Storing the host access again ends a suspension of the host's checks. */
+  private void resumeHostChecks() {
+    accessByMember.forEach(registration::setHostAccess);
   }
 
   private Map<String, String> planHosts(HostConfiguration configuration) {
@@ -135,15 +184,13 @@ public final class SetupPlanner {
       String host = member.address().host();
       String script = configuration.buildScript(member);
       scripts.put(member.name(), script);
-      List<String> changes =
-          ssh.run(host, script, "--dry-run")
-              .lines()
-              .filter(line -> line.startsWith(CHANGE_PREFIX))
-              .map(line -> line.substring(CHANGE_PREFIX.length()))
-              .toList();
+      String preview = ssh.run(host, script, "--dry-run");
+      ShellScript.messages(preview, "warning")
+          .forEach(it -> warnings.add(member.name() + ": " + it));
+      List<String> changes = ShellScript.messages(preview, "change");
       if (!changes.isEmpty()) {
         steps.add(
-            new Step(
+            new PlanStep(
                 "Configure " + member.name() + " (" + host + ")",
                 changes,
                 () -> ssh.run(host, script, "")));
@@ -163,6 +210,7 @@ public final class SetupPlanner {
       member.report().values("host_key").stream()
           .sorted()
           .forEach(hostAccess.putArray("host_keys")::add);
+      accessByMember.put(member, hostAccess);
       if (registration.hostAccess(member).filter(hostAccess::equals).isEmpty()) {
         changedAccess.put(member, hostAccess);
       }
@@ -205,7 +253,7 @@ public final class SetupPlanner {
       details.add("Let a failover lose up to " + UnitFormat.bytes(desiredMaxLoss) + " of WAL");
     }
     if (!details.isEmpty()) {
-      steps.add(new Step("Set the policy", details, () -> registration.updatePolicy(policy)));
+      steps.add(new PlanStep("Set the policy", details, () -> registration.updatePolicy(policy)));
     }
   }
 
@@ -291,6 +339,10 @@ public final class SetupPlanner {
         requestedAction == null && cluster.members().size() == 2
             ? questions.askNoStandbyAction()
             : requestedAction;
+    if (action == NoStandbyAction.BLOCK && cluster.members().size() == 2) {
+      warnings.add(
+          "With one standby and --on-no-standby block, a promoted node cannot commit. The cluster will be 'not ready' with an open alert, and switchovers are refused. Use continue, or add a standby.");
+    }
     addStep(
         "Make commits wait for a standby"
             + (durability == Durability.REGION ? " in another region, if there is one" : "")
@@ -302,13 +354,14 @@ public final class SetupPlanner {
     addStep(
         title,
         () -> {
+          resumeHostChecks();
           registration.awaitMonitoring();
           job.run();
         });
   }
 
   private void addStep(String title, Runnable action) {
-    steps.add(new Step(title, List.of(), action));
+    steps.add(new PlanStep(title, List.of(), action));
   }
 
   private static String formatNames(Collection<Member> members) {

@@ -13,12 +13,15 @@ import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.client.Terminal;
 import org.failoverdashboard.client.setup.ClusterLayout.Member;
 import org.failoverdashboard.client.setup.SetupOptions.Durability;
-import org.failoverdashboard.regions.api.edits.CloudRegions;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.jspecify.annotations.Nullable;
 
-/** Takes each decision from its option, or else asks the operator. */
-record SetupQuestions(SetupOptions options, Terminal terminal) {
+/**
+ * Takes each decision from its option, or else asks the operator.
+ *
+ * @param attended whether to ask the questions that have a default
+ */
+record SetupQuestions(SetupOptions options, Terminal terminal, boolean attended) {
   String askClusterName() {
     return ask(
         options.name,
@@ -29,10 +32,12 @@ record SetupQuestions(SetupOptions options, Terminal terminal) {
   }
 
   /** Returns the region of every node, by node name. */
-  Map<String, String> askRegions(ClusterLayout cluster, List<String> knownRegions) {
+  Map<String, String> askRegions(ClusterLayout cluster, Map<String, String> proposedNames) {
     Map<String, String> unusedOptions = new TreeMap<>(options.regions);
     Map<String, String> regionsByNode = new HashMap<>();
-    cluster.members().forEach(member -> lookupKeys(member).forEach(unusedOptions::remove));
+    cluster
+        .members()
+        .forEach(member -> lookupKeys(member, proposedNames).forEach(unusedOptions::remove));
     if (!unusedOptions.isEmpty()) {
       throw ClientException.usage(
           "--regions names %s, but the hosts are %s. A standby is found only while it streams."
@@ -44,7 +49,7 @@ record SetupQuestions(SetupOptions options, Terminal terminal) {
     }
     for (Member member : cluster.members()) {
       String optionValue =
-          lookupKeys(member)
+          lookupKeys(member, proposedNames)
               .flatMap(key -> Stream.ofNullable(options.regions.get(key)))
               .findFirst()
               .orElse(options.region);
@@ -56,14 +61,49 @@ record SetupQuestions(SetupOptions options, Terminal terminal) {
                   optionValue,
                   "Region of %s (%s): ".formatted(member.name(), member.address().host()),
                   "--region or --regions",
-                  code -> knownRegions.contains(code) || CloudRegions.of(code).isPresent(),
-                  "Use a cloud region such as eu-central-1, or create the region under Inventory."));
+                  code -> code.matches("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"),
+                  "Use lower-case letters, digits and hyphens, such as eu-central-1 or dc1."));
     }
     return regionsByNode;
   }
 
-  private static Stream<String> lookupKeys(Member member) {
-    return Stream.of(member.name(), member.address().toString(), member.address().host());
+  private static Stream<String> lookupKeys(Member member, Map<String, String> proposedNames) {
+    return Stream.of(
+        member.name(),
+        proposedNames.getOrDefault(member.name(), member.name()),
+        member.address().toString(),
+        member.address().host());
+  }
+
+  /** Returns no addresses if the operator accepts the known ones. */
+  List<String> askDashboardAddresses(String reason, List<String> known) {
+    if (!attended) {
+      return List.of();
+    }
+    return splitList(
+        ask(
+            null,
+            "%s.\nAddresses or ranges of all instances, as the database hosts see them [%s]: "
+                .formatted(reason, String.join(",", known)),
+            "--dashboard-addresses",
+            answer -> splitList(answer).stream().allMatch(DashboardAddresses::isValid),
+            "Use IP addresses or ranges such as 10.0.0.0/24, separated by commas."));
+  }
+
+  private static List<String> splitList(String answer) {
+    return Stream.of(answer.split("[, ]", -1)).filter(it -> !it.isEmpty()).toList();
+  }
+
+  /** Returns an empty string for no channel. */
+  String askAlertUrl(boolean firstSetup) {
+    return options.alertUrl == null && !(attended && firstSetup)
+        ? ""
+        : ask(
+            options.alertUrl,
+            "Slack, Teams, Alertmanager or webhook URL for alerts [none]: ",
+            "--alert-url",
+            it -> it.matches("(https?://\\S+)?"),
+            "Use an http or https URL.");
   }
 
   Durability askDurability(ClusterLayout cluster) {

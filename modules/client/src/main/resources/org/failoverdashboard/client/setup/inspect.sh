@@ -3,10 +3,8 @@
 # shellcheck source=modules/client/src/main/resources/org/failoverdashboard/client/setup/server.sh
 . server.sh
 
-facts() { awk -v name="$1" 'NF { print name "\t" $0 }'; }
-
 inspect_running_server() {
-  sql -v "user=${MONITORING_USER:?}" <<'SQL' || die "$owner cannot query the server on port $PORT through its socket. Allow peer authentication for it."
+  sql -v "user=${MONITORING_USER:?}" <<'SQL' || cannot_query
 SELECT 'server', pg_is_in_recovery(), system_identifier, extract(epoch FROM pg_postmaster_start_time()) FROM pg_control_system();
 SELECT 'sender', sender_host, sender_port FROM pg_stat_wal_receiver WHERE sender_host !~ '^/';
 SELECT 'standby', application_name, host(client_addr) FROM pg_stat_replication
@@ -15,6 +13,7 @@ SELECT 'standby', application_name, host(client_addr) FROM pg_stat_replication
  ORDER BY application_name, client_addr;
 SELECT 'role', rolname, rolpassword, rolsuper, shobj_description(oid, 'pg_authid') = 'Created by failover setup' FROM pg_authid
  WHERE rolname !~ '[[:cntrl:]]' AND (rolreplication OR pg_has_role(oid, 'pg_monitor', 'member') OR rolname = :'user' OR rolname ~ '^failover_');
+SELECT 'listen_addresses', current_setting('listen_addresses');
 SELECT 'rewindable', current_setting('wal_log_hints')::bool OR current_setting('data_checksums')::bool;
 SELECT 'hba_error', format('line %s: %s', line_number, error) FROM pg_hba_file_rules WHERE error IS NOT NULL;
 SELECT 'manager', application_name FROM pg_stat_activity WHERE application_name ~ '^(Patroni|repmgr|pgautofailover_standby)'
@@ -32,21 +31,20 @@ is_empty() {
 }
 
 main() {
-  local name file passfile
+  local name file
   facts owner <<<"$owner"
+  facts home <<<"$home"
+  facts host_name <<<"${HOSTNAME%%.*}"
   major_version | facts version
   df -B1 --output=avail "$(readlink -e "$data/pg_wal" || echo "$data")" | tail -n 1 | tr -d ' ' | facts wal_free_bytes
   for name in cluster_name synchronous_standby_names max_wal_size ssl; do configured "$name" | facts "$name"; done
   [ ! -e "$data/standby.signal" ] || configured primary_conninfo | facts primary_conninfo
   saved REPLICATION | facts rejoin_conninfo
   saved DASHBOARD_ADDRESSES | tr ' ' '\n' | facts dashboard_address
-  passfile=$(configured primary_conninfo | sed -nE "s/.*passfile *= *'?([^' &]+).*/\1/p")
-  for file in "$home/.pgpass" ${passfile:+"$passfile"}; do
+  for file in "$home/.pgpass" "$(streaming_password_file)"; do
     { as_owner cat "$file" 2>/dev/null || true; } | facts password_line
   done
-  for file in $(sshd_setting hostkey | grep . || echo /etc/ssh/ssh_host_*_key); do
-    { ssh-keygen -y -f "$file" 2>/dev/null || true; } | cut -d ' ' -f 1,2 | facts host_key
-  done
+  host_keys | facts host_key
   file=$(configured hba_file)
   [ ! -e "$file" ] || as_owner sed -n '/^# BEGIN failover setup: .* roles/,/^# END/d; :a; /\\$/{N; s/\\\n//; ba}; /^ *host/p' "$file" | facts hba_rule
   ! is_empty || facts empty <<<t

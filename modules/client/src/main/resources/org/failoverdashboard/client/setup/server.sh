@@ -1,13 +1,20 @@
 # shellcheck shell=bash
-# Finds the PostgreSQL server on PORT, running or not. `failover setup` sends this to a host, followed by inspect.sh or
-# configure.sh, and runs it as root.
+# Finds the PostgreSQL server on PORT, running or not. `failover setup` and `failover release` include this in their
+# scripts, which run as root. With SERVER_MAY_BE_MISSING, the data directory need not exist.
 set -euo pipefail
-export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin
+export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin PGDATABASE=postgres
 cd /
 settings=/etc/failover-host/${PORT:?}.conf
+# shellcheck source=modules/client/src/main/resources/org/failoverdashboard/client/setup/systemd.sh
+. systemd.sh
 
 die() { echo "$*" >&2; exit 1; }
-as_owner() { runuser -u "$owner" -- "$@"; }
+facts() { awk -v name="$1" 'NF { print name "\t" $0 }'; }
+
+# Unlike su and runuser, setpriv opens no PAM session, whose end could delete the server's shared memory.
+as_user() { HOME=$(home_of "$1") USER=$1 LOGNAME=$1 setpriv --reuid "$(id -u "$1")" --regid "$(id -g "$1")" --init-groups -- "${@:2}"; }
+home_of() { getent passwd "$1" | cut -d : -f 6; }
+as_owner() { as_user "$owner" "$@"; }
 is_running() { as_owner "$bin/pg_ctl" -D "$data" status >/dev/null 2>&1; }
 configured() { as_owner "$bin/postgres" -D "$data" -c "config_file=$config" -C "$1" 2>/dev/null || true; }
 
@@ -15,11 +22,21 @@ configured() { as_owner "$bin/postgres" -D "$data" -c "config_file=$config" -C "
 # shellcheck disable=SC2016 # expanded by the inner shell
 saved() { [ ! -e "${2:-$settings}" ] || as_owner bash -c '. "$2"; echo "${!1-}"' - "$1" "${2:-$settings}"; }
 
-# Runs standard input. Some statements hold passwords, and a repair must work while commits are blocked.
+# Runs standard input. Some statements hold passwords, and a repair must work while commits are blocked. The options
+# also override what the owner of a database has set for it.
 sql() {
   as_owner env PGCONNECT_TIMEOUT=5 PGCLIENTENCODING=UTF8 PGOPTIONS='-c log_statement=none -c log_min_error_statement=panic
-    -c log_min_duration_statement=-1 -c synchronous_commit=local -c lock_timeout=5s -c client_min_messages=error -c search_path=pg_catalog' \
-    "$bin/psql" -w -XAtq -F $'\t' -v ON_ERROR_STOP=1 -v VERBOSITY=terse -h "$(sed -n 5p "$data/postmaster.pid")" -p "$PORT" -d postgres "$@"
+    -c log_min_duration_statement=-1 -c synchronous_commit=local -c lock_timeout=5s -c client_min_messages=error -c search_path=pg_catalog
+    -c standard_conforming_strings=on' \
+    "$bin/psql" -w -XAtq -F $'\t' -v ON_ERROR_STOP=1 -v VERBOSITY=terse -h "$(as_owner sed -n 5p "$data/postmaster.pid")" -p "$PORT" "$@"
+}
+
+cannot_query() {
+  local error
+  error=$(sql -c SELECT 2>&1) || true
+  [[ $error != *'shared memory segment'* ]] ||
+    die "systemd deleted the server's shared memory at a logout of $owner. Run 'loginctl enable-linger $owner', then restart PostgreSQL."
+  die "$owner cannot query the server on port $PORT through its socket. Allow peer authentication for it."
 }
 
 find_debian_server() {
@@ -27,17 +44,22 @@ find_debian_server() {
   read -r version name owner < <(pg_lsclusters -h 2>/dev/null | awk -v port="$PORT" '$3 == port { print $1, $2, $5 }') || return
   cluster=$version/$name bin=/usr/lib/postgresql/$version/bin config=/etc/postgresql/$version/$name/postgresql.conf
   data=$(pg_conftool -s "$version" "$name" show data_directory)
-  [ -d "$data" ] || die "The data directory $data does not exist. Create it for the user postgres."
-  [ "$(systemctl show -p LoadState "postgresql@$version-$name" 2>/dev/null)" != LoadState=loaded ] || unit=postgresql@$version-$name
+  if [ ! -d "$data" ]; then
+    [ -n "${SERVER_MAY_BE_MISSING-}" ] || die "The data directory $data does not exist. Create it for the user postgres."
+    owner=postgres
+  fi
+  # Otherwise postgres could act as any user, by setting data_directory to a directory of theirs.
+  [[ $owner == postgres || $owner != root && (-e $data/PG_VERSION || $(stat -c %U "$config") == "$owner") ]] ||
+    die "The data directory $data belongs to $owner. Correct its owner, or data_directory in $config."
 }
 
 find_other_server() {
-  local pid name
+  local pid
   owner=postgres
   id "$owner" >/dev/null 2>&1 || die 'PostgreSQL is not installed. Install the major version of the primary.'
   data=$(saved DATA) bin=$(saved BIN)
   for pid in $(pgrep -u "$owner" -x 'postgres|postmaster'); do
-    [ "$(sed -n '1p;4p' "/proc/$pid/cwd/postmaster.pid" 2>/dev/null)" = "$pid"$'\n'"$PORT" ] || continue
+    [ "$(as_owner sed -n '1p;4p' "/proc/$pid/cwd/postmaster.pid" 2>/dev/null)" = "$pid"$'\n'"$PORT" ] || continue
     data=$(readlink "/proc/$pid/cwd") bin=$(dirname "$(readlink "/proc/$pid/exe")")
   done
   if [ -z "$data" ] && [ "$PORT" = 5432 ]; then
@@ -45,17 +67,24 @@ find_other_server() {
     bin=/usr/pgsql-$(basename "${data%/*}")/bin
     [ -d "$bin" ] || bin=/usr/bin
   fi
-  [ -d "$data" ] || die "No PostgreSQL server uses port $PORT. Start it, or give its port as HOST:PORT."
+  [[ -d $data || -n ${SERVER_MAY_BE_MISSING-} && -e $settings ]] || die "No PostgreSQL server uses port $PORT. Start it, or give its port as HOST:PORT."
   config=$data/postgresql.conf
-  for name in "postgresql-$(major_version)" postgresql; do
-    [ ! "$(systemctl show -p Environment "$name" 2>/dev/null | sed -nE 's/.*[= ]"?PGDATA=([^" ]*).*/\1/p')" -ef "$data" ] || unit=$name
-  done
 }
 
 major_version() { as_owner "$bin/postgres" -V | sed -E 's/^[^0-9]*([0-9]+).*/\1/'; }
 sshd_setting() { sshd -T -C "user=$owner,host=localhost,addr=127.0.0.1" 2>/dev/null | sed -n "s/^$1 //p" || true; }
+passfile_parameter() { sed -nE "s/.*passfile *= *'*([^' &]+).*/\1/p"; }
+streaming_password_file() { configured primary_conninfo | passfile_parameter | grep . || echo "$home/.pgpass"; }
+
+host_keys() {
+  local file
+  for file in $(sshd_setting hostkey | grep . || echo /etc/ssh/ssh_host_*_key); do
+    { ssh-keygen -y -f "$file" 2>/dev/null || true; } | cut -d ' ' -f 1,2
+  done
+}
 
 [ "$(id -u)" = 0 ] || die 'Run this script as root.'
-export cluster='' unit='' home
+command -v setpriv >/dev/null || die 'setpriv is missing. Install util-linux 2.32 or later.'
+cluster=
 find_debian_server || find_other_server
-home=$(getent passwd "$owner" | cut -d : -f 6)
+home=$(home_of "$owner")

@@ -131,6 +131,14 @@ public final class ConnectionString {
     return new ConnectionString(updatedValues);
   }
 
+  /** Returns a copy that takes its password from the given file. */
+  public ConnectionString withPasswordFile(String file) {
+    Map<String, String> updatedValues = new LinkedHashMap<>(valuesByKeyword);
+    updatedValues.remove("password");
+    updatedValues.put("passfile", file);
+    return new ConnectionString(updatedValues);
+  }
+
   /** Returns the keyword/value format. */
   public String format() {
     return valuesByKeyword.entrySet().stream()

@@ -1,0 +1,48 @@
+package org.failoverdashboard.client.setup;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import org.failoverdashboard.client.ClientException;
+import org.failoverdashboard.client.ClientSession;
+import org.failoverdashboard.client.JsonTrees;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One step of a setup or release. It is complete in itself, so that a later run can continue after
+ * it.
+ */
+public record PlanStep(String title, List<String> details, Runnable action) {
+  public void apply(ClientSession session) {
+    session.printMessage("==> " + title);
+    try {
+      action.run();
+    } catch (ClientException e) {
+      throw new ClientException(
+          e.status(),
+          e.getMessage()
+              + "\nThe earlier steps stay in effect. Fix the cause, and run the same command again to continue.",
+          e);
+    }
+  }
+
+  static String format(List<PlanStep> steps, List<String> warnings) {
+    StringBuilder text = new StringBuilder(steps.isEmpty() ? "\nNothing to change." : "");
+    for (int i = 0; i < steps.size(); i++) {
+      text.append("\n").append(i + 1).append(". ").append(steps.get(i).title());
+      steps.get(i).details().forEach(detail -> text.append("\n   - ").append(detail));
+    }
+    warnings.forEach(warning -> text.append("\nWarning: ").append(warning));
+    return text.toString();
+  }
+
+  static ObjectNode toJson(@Nullable String cluster, List<PlanStep> steps, List<String> warnings) {
+    ObjectNode result = JsonTrees.object().put("cluster", cluster);
+    ArrayNode items = result.putArray("steps");
+    for (PlanStep step : steps) {
+      step.details().forEach(items.addObject().put("title", step.title()).putArray("details")::add);
+    }
+    warnings.forEach(result.putArray("warnings")::add);
+    return result;
+  }
+}

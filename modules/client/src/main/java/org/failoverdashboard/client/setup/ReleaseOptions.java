@@ -1,0 +1,36 @@
+package org.failoverdashboard.client.setup;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command line of {@code failover release}. */
+public final class ReleaseOptions {
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "CLUSTER",
+      description = "The cluster's name.")
+  @Nullable String cluster;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "NODE",
+      description = "Retire only this standby.")
+  @Nullable String node;
+
+  @Option(
+      names = "--host",
+      paramLabel = "HOST[:PORT]",
+      description = "Instead of CLUSTER: a server that is no longer in the inventory.")
+  @Nullable String host;
+
+  @Option(
+      names = "--ssh-option",
+      paramLabel = "NAME=VALUE",
+      description = "An option for your ssh, such as User=admin. Repeatable.")
+  List<String> sshOptions = new ArrayList<>();
+}
