@@ -209,7 +209,11 @@ postmaster $(postmaster_pid),$(server_processes). Check the disks and mounts of 
       sleep 0.2
     done
   fi
-  wait "$stopper"
+  for ((deadline = SECONDS + STOP_SECONDS + 30; SECONDS < deadline; )); do
+    [ -d "/proc/$stopper" ] || return 0
+    sleep 0.05
+  done
+  die "the server has stopped, but '${STOP:-systemctl stop $systemd_unit}' does not return. Check for processes that it waits for."
 }
 
 # The shutdown checkpoint would recycle the WAL that pg_rewind and the report need.
@@ -481,7 +485,7 @@ wal_directory_of_primary() {
 }
 
 # Opens the files that pg_rewind may read, and prints "SIZE|PATH" for the large ones. The periodic check skips empty
-# files, because a named pipe looks like one and would block the session.
+# files, because a named pipe looks like one and would block the session. pg_rewind fails on a wrongly encoded name.
 list_source_files() {
   as_rewind "with recursive files (path, size, isdir, depth) as (
       select '.', 0::bigint, true, 0
@@ -491,7 +495,7 @@ list_source_files() {
         pg_ls_dir(path, true, false) name, pg_stat_file(path || '/' || name, true) s)
     select size, substr(path, 3) from files
     where case when not isdir and path !~ '/pgsql_tmp' ${periodic:+and size > 0}
-      then size + length(pg_read_binary_file(path, 0, 0, true)) >= 1048576 end"
+      then size + length(pg_read_binary_file(convert_from(textsend(path), pg_client_encoding()), 0, 0, true)) >= 1048576 end"
 }
 
 # Until its first checkpoint, a promoted server reports its previous timeline and pg_rewind does nothing. Without the
@@ -867,7 +871,7 @@ examine_data() {
   else
     set_data usable
   fi
-  if [[ ${fact[data]} =~ ^(usable|damaged|restoring)$ ]] && is_marked; then set_data broken 'is unusable after an interrupted pg_rewind or copy'; fi
+  if is data 'usable|damaged|restoring' && is_marked; then set_data broken 'is unusable after an interrupted pg_rewind or copy'; fi
 }
 
 # The control file of a copy shows the state of its source until the first start.
@@ -883,7 +887,9 @@ examine_role() {
       if [ -n "$timeline" ] && ((timeline < $(own_timeline))); then fact[later_timeline]=target; fi
       ;;
   esac
-  if [ "${fact[role]}" = primary ] && is_running && ! is_fence "$(configured synchronous_standby_names)"; then fact[writable]=yes; fi
+  if is role primary && is_running && { is request stop-first || ! is_fence "$(configured synchronous_standby_names)"; }; then
+    fact[writable]=yes
+  fi
 }
 
 # Prints why no action can succeed, or nothing.
@@ -900,7 +906,7 @@ why_unready() {
   elif [ -e "$config" ] && ! error=$(as_postgres "$BIN/postgres" -D "$DATA" -c "config_file=$config" -C port 2>&1); then
     error=${error%%$'\n'*}
     echo "PostgreSQL cannot read $config: ${error#*:  }"
-  elif [ "${fact[source]}" = primary ]; then
+  elif is source primary; then
     why_stray_timeline "$timeline" "$(lsn $no_end)"
   fi
 }
@@ -909,7 +915,7 @@ examine_servers() {
   examine_source
   examine_data
   examine_role
-  if [ "${fact[source]}" = unreachable ]; then fact[obstacle]=$(connection_error); else fact[obstacle]=$(why_unready); fi
+  if is source unreachable; then fact[obstacle]=$(connection_error); else fact[obstacle]=$(why_unready); fi
 }
 
 set_conflict() { fact[history]=conflict fact[history_detail]=$1; }
@@ -973,7 +979,7 @@ examine_standby_history() {
 
 examine_history() {
   fact[history]='' fact[wal_removed]='' fork=''
-  [[ ${fact[data]} =~ ^(usable|restoring)$ ]] || return 0
+  is data 'usable|restoring' || return 0
   find_fork || fail "cannot read the timeline history of $primary."
   diverged=$fork
   if is_unstarted_copy && is data restoring; then
@@ -1654,6 +1660,7 @@ link_tablespaces() {
 
 install_staged() {
   local place plan
+  ! is_running || die "the server in $DATA was started during the copy, so its files were not replaced. Keep it stopped, and try again."
   link_tablespaces
   # The source may have dropped a tablespace.
   for place in "${places[@]}"; do as_postgres mkdir -p "$place/.rejoin-new"; done
@@ -1664,14 +1671,15 @@ install_staged() {
   complete_installation
 }
 
-# Links and other users' files among the database files are the node's own.
+# Keeps what an administrator has put among the database files.
 carry_over_own_files() { # LINK
   local file place=${places[$1]}
   while IFS= read -r -d '' file; do
     [ ! -L "$place/$file" ] || remove "$place/.rejoin-new/$file"
     if is_there "$place/.rejoin-new/$file" || [ ! -d "$place/.rejoin-new/${file%/*}" ]; then continue; fi
     as_postgres mv "$place/$file" "$place/.rejoin-new/$file"
-  done < <(database_tree "$1" -path './*/*' \( -type l -name pgsql_tmp -o -type f ! -user "$owner" ! -name '[0-9]*' \) -print0)
+  done < <(database_tree "$1" -path './*/*' \( -type l -name pgsql_tmp -o -type f ! -user "$owner" ! -name '[0-9]*' -o \
+    -regex '\./(base|global)/[^0-9/][^/]*' ! -name 'pg_internal.init*' ! -name 'pgsql_tmp*' \) -print0)
 }
 
 # The name of the staging directory shows how far an earlier run got.
@@ -2141,18 +2149,15 @@ clean_up() {
   [[ ${#places[@]} == 0 || -e $state/.install ]] || remove_staging
   ! is_new_host || as_postgres rmdir "$DATA/pg_wal" # it would override WAL_DIRECTORY in the next run
   remove "$scratch"
-  [ -z "$restart_on_failure" ] || start_server
+  [ -z "$restart_on_failure" ] || { start_server && remove "$state"; }
 }
 
 # What an interrupted run has saved is valid until the server starts again.
 recover_from_interruption() {
-  if [ "$state" -nt "$DATA/postmaster.opts" ] || is_marked; then
-    discard_installation
-    is_new_host || restore_saved_configuration
-  else
-    discard_installation
-    remove "$state"
-  fi
+  [ "$state" -nt "$DATA/postmaster.opts" ] || is_marked || remove "$state"
+  discard_installation
+  [ -e "$state/.install" ] || remove "$DATA"{,/pg_wal,/pg_tblspc/*}/.rejoin-{new,ready,gone}
+  is_new_host || restore_saved_configuration
   remove_temporary_settings
   remove "$scratch"
 }

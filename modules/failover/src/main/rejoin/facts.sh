@@ -39,7 +39,7 @@ examine_data() {
   else
     set_data usable
   fi
-  if [[ ${fact[data]} =~ ^(usable|damaged|restoring)$ ]] && is_marked; then set_data broken 'is unusable after an interrupted pg_rewind or copy'; fi
+  if is data 'usable|damaged|restoring' && is_marked; then set_data broken 'is unusable after an interrupted pg_rewind or copy'; fi
 }
 
 # The control file of a copy shows the state of its source until the first start.
@@ -55,7 +55,9 @@ examine_role() {
       if [ -n "$timeline" ] && ((timeline < $(own_timeline))); then fact[later_timeline]=target; fi
       ;;
   esac
-  if [ "${fact[role]}" = primary ] && is_running && ! is_fence "$(configured synchronous_standby_names)"; then fact[writable]=yes; fi
+  if is role primary && is_running && { is request stop-first || ! is_fence "$(configured synchronous_standby_names)"; }; then
+    fact[writable]=yes
+  fi
 }
 
 # Prints why no action can succeed, or nothing.
@@ -72,7 +74,7 @@ why_unready() {
   elif [ -e "$config" ] && ! error=$(as_postgres "$BIN/postgres" -D "$DATA" -c "config_file=$config" -C port 2>&1); then
     error=${error%%$'\n'*}
     echo "PostgreSQL cannot read $config: ${error#*:  }"
-  elif [ "${fact[source]}" = primary ]; then
+  elif is source primary; then
     why_stray_timeline "$timeline" "$(lsn $no_end)"
   fi
 }
@@ -81,7 +83,7 @@ examine_servers() {
   examine_source
   examine_data
   examine_role
-  if [ "${fact[source]}" = unreachable ]; then fact[obstacle]=$(connection_error); else fact[obstacle]=$(why_unready); fi
+  if is source unreachable; then fact[obstacle]=$(connection_error); else fact[obstacle]=$(why_unready); fi
 }
 
 set_conflict() { fact[history]=conflict fact[history_detail]=$1; }
@@ -145,7 +147,7 @@ examine_standby_history() {
 
 examine_history() {
   fact[history]='' fact[wal_removed]='' fork=''
-  [[ ${fact[data]} =~ ^(usable|restoring)$ ]] || return 0
+  is data 'usable|restoring' || return 0
   find_fork || fail "cannot read the timeline history of $primary."
   diverged=$fork
   if is_unstarted_copy && is data restoring; then

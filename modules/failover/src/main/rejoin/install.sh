@@ -73,6 +73,7 @@ link_tablespaces() {
 
 install_staged() {
   local place plan
+  ! is_running || die "the server in $DATA was started during the copy, so its files were not replaced. Keep it stopped, and try again."
   link_tablespaces
   # The source may have dropped a tablespace.
   for place in "${places[@]}"; do as_postgres mkdir -p "$place/.rejoin-new"; done
@@ -83,14 +84,15 @@ install_staged() {
   complete_installation
 }
 
-# Links and other users' files among the database files are the node's own.
+# Keeps what an administrator has put among the database files.
 carry_over_own_files() { # LINK
   local file place=${places[$1]}
   while IFS= read -r -d '' file; do
     [ ! -L "$place/$file" ] || remove "$place/.rejoin-new/$file"
     if is_there "$place/.rejoin-new/$file" || [ ! -d "$place/.rejoin-new/${file%/*}" ]; then continue; fi
     as_postgres mv "$place/$file" "$place/.rejoin-new/$file"
-  done < <(database_tree "$1" -path './*/*' \( -type l -name pgsql_tmp -o -type f ! -user "$owner" ! -name '[0-9]*' \) -print0)
+  done < <(database_tree "$1" -path './*/*' \( -type l -name pgsql_tmp -o -type f ! -user "$owner" ! -name '[0-9]*' -o \
+    -regex '\./(base|global)/[^0-9/][^/]*' ! -name 'pg_internal.init*' ! -name 'pgsql_tmp*' \) -print0)
 }
 
 # The name of the staging directory shows how far an earlier run got.

@@ -77,18 +77,15 @@ clean_up() {
   [[ ${#places[@]} == 0 || -e $state/.install ]] || remove_staging
   ! is_new_host || as_postgres rmdir "$DATA/pg_wal" # it would override WAL_DIRECTORY in the next run
   remove "$scratch"
-  [ -z "$restart_on_failure" ] || start_server
+  [ -z "$restart_on_failure" ] || { start_server && remove "$state"; }
 }
 
 # What an interrupted run has saved is valid until the server starts again.
 recover_from_interruption() {
-  if [ "$state" -nt "$DATA/postmaster.opts" ] || is_marked; then
-    discard_installation
-    is_new_host || restore_saved_configuration
-  else
-    discard_installation
-    remove "$state"
-  fi
+  [ "$state" -nt "$DATA/postmaster.opts" ] || is_marked || remove "$state"
+  discard_installation
+  [ -e "$state/.install" ] || remove "$DATA"{,/pg_wal,/pg_tblspc/*}/.rejoin-{new,ready,gone}
+  is_new_host || restore_saved_configuration
   remove_temporary_settings
   remove "$scratch"
 }

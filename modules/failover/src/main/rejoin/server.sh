@@ -129,7 +129,11 @@ postmaster $(postmaster_pid),$(server_processes). Check the disks and mounts of 
       sleep 0.2
     done
   fi
-  wait "$stopper"
+  for ((deadline = SECONDS + STOP_SECONDS + 30; SECONDS < deadline; )); do
+    [ -d "/proc/$stopper" ] || return 0
+    sleep 0.05
+  done
+  die "the server has stopped, but '${STOP:-systemctl stop $systemd_unit}' does not return. Check for processes that it waits for."
 }
 
 # The shutdown checkpoint would recycle the WAL that pg_rewind and the report need.

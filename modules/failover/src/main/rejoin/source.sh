@@ -44,7 +44,7 @@ wal_directory_of_primary() {
 }
 
 # Opens the files that pg_rewind may read, and prints "SIZE|PATH" for the large ones. The periodic check skips empty
-# files, because a named pipe looks like one and would block the session.
+# files, because a named pipe looks like one and would block the session. pg_rewind fails on a wrongly encoded name.
 list_source_files() {
   as_rewind "with recursive files (path, size, isdir, depth) as (
       select '.', 0::bigint, true, 0
@@ -54,7 +54,7 @@ list_source_files() {
         pg_ls_dir(path, true, false) name, pg_stat_file(path || '/' || name, true) s)
     select size, substr(path, 3) from files
     where case when not isdir and path !~ '/pgsql_tmp' ${periodic:+and size > 0}
-      then size + length(pg_read_binary_file(path, 0, 0, true)) >= 1048576 end"
+      then size + length(pg_read_binary_file(convert_from(textsend(path), pg_client_encoding()), 0, 0, true)) >= 1048576 end"
 }
 
 # Until its first checkpoint, a promoted server reports its previous timeline and pg_rewind does nothing. Without the

@@ -151,7 +151,7 @@ SQL
   printed '"values" : \["4711"\]'
 }
 
-own_listing() { find a/data/{server.*,root.bak,private,log,pipe,"odd 'name'"*,postgresql.conf,base/pgsql_tmp,global/*.bak} \
+own_listing() { find a/data/{server.*,root.bak,private,log,pipe,"odd 'name'"*,postgresql.conf,base/{pgsql_tmp,notes},global/*.bak} \
   a/{wal,space}/lost+found a/wal/README a/space/PG_12_1 -printf '%p %i %u %m %l %s\n'; }
 
 own_files() {
@@ -169,7 +169,7 @@ own_files() {
   rm -rf a/data/base/pgsql_tmp
   ln -s "$here/temporary" a/data/base/pgsql_tmp
   pg mkfifo a/data/pipe
-  pg touch "a/data/odd 'name'"$'\n\xff' a/wal/README
+  pg touch "a/data/odd 'name'"$'\n\xff' a/wal/README a/data/base/notes
   chmod 400 a/data/{postgresql.conf,postgresql.auto.conf,PG_VERSION,global/pg_filenode.map}
   ln -s "$here/a/data" link
   echo "DATA=$here/link" >>rejoin.conf
