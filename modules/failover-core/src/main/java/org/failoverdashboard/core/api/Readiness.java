@@ -94,6 +94,16 @@ public record Readiness(
           "archive-gap-permanent",
           "logical-consumers-blocked");
 
+  private static final Set<String> REWIND_BLOCKERS =
+      Set.of(
+          "no-rewind",
+          "no-rewind-from",
+          "wal-not-retained",
+          "wal-retention-low",
+          "rewind-login",
+          "host-files",
+          "host-rejoin");
+
   private static final Set<String> HOST_SCRIPT_BLOCKERS =
       Set.of("host-access", "host-script", "host-sudo");
 
@@ -182,6 +192,14 @@ public record Readiness(
     return findingsFor(standby)
         .filter(finding -> it.test(finding.severity()) || preventsDetach(finding.check()))
         .findFirst();
+  }
+
+  /** Returns whether pg_rewind may be unable to make the primary a standby of the target. */
+  public boolean rewindMayFail(Node target) {
+    return findings.stream()
+        .filter(
+            it -> it.node() == null || it.node().equals(target.name()) || it.node().equals(primary))
+        .anyMatch(it -> REWIND_BLOCKERS.contains(it.check()));
   }
 
   /** Returns whether the host script is known to be unable to stop and start this server. */

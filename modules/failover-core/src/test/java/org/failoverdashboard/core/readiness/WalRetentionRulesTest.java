@@ -55,6 +55,7 @@ class WalRetentionRulesTest {
             .set("alpha", "data_checksums", "off")
             .addFact("alpha", Kind.DATA_SIZE, "3000000000", "", "");
 
+    assertThat(servers.readiness().rewindMayFail(servers.cluster.node("beta"))).isTrue();
     assertThat(SwitchoverRules.decide(servers.snapshot(), null, servers.readiness()).reason())
         .containsPattern("a full copy \\(.* GB\\) after a failover or switchover");
   }

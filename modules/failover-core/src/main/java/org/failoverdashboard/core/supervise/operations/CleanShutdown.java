@@ -21,13 +21,22 @@ import org.jspecify.annotations.Nullable;
  * Stops the primary of a switchover through the rejoin command, so that it needs no rewind. A
  * rewind would copy all retained WAL again.
  */
-record CleanShutdown(SupervisorContext context, RejoinAction action, RejoinAction.Request request)
+record CleanShutdown(
+    SupervisorContext context,
+    RejoinAction action,
+    RejoinAction.Request request,
+    boolean avoidsCopy)
     implements PrimaryShutdown {
   /** The supervisor waits for it, so it must be short. The checkpoint continues afterwards. */
   private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(10);
 
   /** The time for the command to reach the host. Writes are interrupted meanwhile. */
   private static final Duration COMMAND_START_TIMEOUT = Duration.ofSeconds(10);
+
+  /**
+   * Replaces both timeouts if a rewind is possible, because avoiding that is worth no long outage.
+   */
+  private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(6);
 
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration PROBE_TIMEOUT = Duration.ofMillis(400);
@@ -58,7 +67,8 @@ record CleanShutdown(SupervisorContext context, RejoinAction action, RejoinActio
             target,
             StandbyNameResolver.of(primary, observations),
             null,
-            false));
+            false),
+        readiness.rewindMayFail(target));
   }
 
   /**
@@ -76,13 +86,19 @@ record CleanShutdown(SupervisorContext context, RejoinAction action, RejoinActio
       if (stopResult != null) {
         throw stopFailure(stopResult.cause());
       }
-      Duration timeout =
-          currentState(request.node()).isPresent() ? COMMAND_START_TIMEOUT : SHUTDOWN_TIMEOUT;
+      Duration timeout = timeout();
       if (context.time().nanoTime() - startNanos >= timeout.toNanos()) {
         throw stopFailure("it was still running after " + UnitFormat.time(timeout));
       }
       context.time().sleep(POLL_INTERVAL);
     }
+  }
+
+  private Duration timeout() {
+    if (!avoidsCopy) {
+      return SHORT_TIMEOUT;
+    }
+    return currentState(request.node()).isPresent() ? COMMAND_START_TIMEOUT : SHUTDOWN_TIMEOUT;
   }
 
   private boolean targetStillStreams() throws InterruptedException {
@@ -105,7 +121,8 @@ record CleanShutdown(SupervisorContext context, RejoinAction action, RejoinActio
     return new NodeOperationException(
         false,
         request.node().name()
-            + " was not stopped before the promotion, and may need a full copy: "
+            + " was not stopped before the promotion, and "
+            + (avoidsCopy ? "may need a full copy: " : "will be rewound: ")
             + cause);
   }
 }

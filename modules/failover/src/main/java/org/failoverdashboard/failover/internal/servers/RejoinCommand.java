@@ -66,6 +66,10 @@ public final class RejoinCommand {
   private final ReportStore reports;
   private final Duration limit;
   private final Time time;
+
+  /** Shared, because the switchover and the rejoin each have their own action. */
+  private final Set<NodeId> stoppingNodes = ConcurrentHashMap.newKeySet();
+
   private volatile BiConsumer<ClusterId, String> outputListener = (_, _) -> {};
 
   /**
@@ -94,7 +98,6 @@ public final class RejoinCommand {
 
   private final class BackgroundAction implements RejoinAction {
     private final ThreadFactory threads;
-    private final Set<NodeId> stoppingNodes = ConcurrentHashMap.newKeySet();
 
     BackgroundAction(ThreadFactory threads) {
       this.threads = threads;

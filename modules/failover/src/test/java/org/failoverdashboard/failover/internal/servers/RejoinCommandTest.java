@@ -62,6 +62,15 @@ class RejoinCommandTest {
   }
 
   @Test
+  void everyActionSeesARunningStop() {
+    RejoinCommand command = command("true");
+
+    command.in(_ -> new Thread(() -> {})).stopForSwitchover(request("pg_old", false), _ -> {});
+
+    assertThat(command.in(Thread::new).isStopping(oldPrimary.id())).isTrue();
+  }
+
+  @Test
   void passesOutputToListener() throws InterruptedException {
     Map<ClusterId, String> outputs = new HashMap<>();
     RejoinCommand command = command("echo {node}");
