@@ -112,6 +112,14 @@ reset_setting() {
   if is_running; then sql <<<"ALTER SYSTEM RESET $1"; else as_owner sed -Ei --follow-symlinks "/$line/d" "$file"; fi
 }
 
+# After an interrupted restart, no later run of the host script would remove its unlimited WAL retention.
+remove_temporary_retention() {
+  local file=$data/postgresql.auto.conf line="^wal_keep_size = '1000TB'$"
+  if [ -d "$state" ] || ! as_owner grep -qs "$line" "$file"; then return; fi
+  request_reload
+  if change "Remove the wal_keep_size of an interrupted restart ($file)"; then as_owner sed -i --follow-symlinks "/$line/d" "$file"; fi
+}
+
 release_roles() {
   PGDATABASE=${DATABASE:?} sql -v "streaming=${STREAMING_ROLES-}" -v "end=$([ -n "$dry_run" ] && echo ROLLBACK || echo COMMIT)" <<<"${ROLES_SQL:?}"
 }
@@ -228,6 +236,7 @@ main() {
     forget_peer
     return
   fi
+  remove_temporary_retention
   reset_setting wal_keep_size '[0-9]+B'
   reset_setting synchronous_standby_names 'ANY 1 \(("[^"]+", )*"failover-dashboard: managed"\)'
   reload_if_requested
