@@ -116,7 +116,7 @@ check() {
   trap wait EXIT
   # A host that waits for its first copy has no data yet, and BIN is set for it.
   rebuild=yes
-  primary_version() { :; }
+  primary_version() { data_version; }
   run_check script '' find_server
   find_server >/dev/null 2>&1
   for peer; do
