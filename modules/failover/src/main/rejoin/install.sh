@@ -117,6 +117,7 @@ make_startable() {
   (cd "$DATA" && as_postgres find . -xdev -mindepth 1 -regextype posix-extended -regex "\./($data_names|pg_wal|PG_.*|\.rejoin-.*)" -prune -o \
     \( -type l -o -type f -size -1024k -readable \) -exec cp -Pf --parents -t "$old" {} + 2>/dev/null) || true
   as_postgres chmod 700 "$old"
+  is_there "$old/pg_stat_tmp" || as_postgres mkdir "$old/pg_stat_tmp"
   for link in "${!places[@]}"; do
     as_postgres tee "${old_directories[$link]}/$old_marker" <<<"$old_data" >/dev/null
     if [[ -L $old/$link || ($link == pg_wal && ! -e $old/pg_wal) ]]; then as_postgres ln -sfn "${old_directories[$link]}" "$old/$link"; fi
