@@ -61,9 +61,9 @@ printf '%s\n' "${shared[@]}" "port = $b" log_replication_commands=on \
   "archive_command = '$backrest --pg1-path=$here/b archive-push %p'" >b/postgresql.conf
 cp "etc/$version/a"/pg_{hba,ident}.conf b
 on_b "$bin/pg_ctl" -D "$here/b" -l b.log -s -w start
-touch disk/a/global/only-in-backup
+touch disk/a/pg_xact/only-in-backup
 $backrest --type=full backup
-mv disk/a/global/only-in-{backup,old-data}
+mv disk/a/pg_xact/only-in-{backup,old-data}
 
 touch offline
 unarchived=$(sql "$a" "alter system set work_mem = '5MB'; insert into orders values (1); select pg_walfile_name(pg_switch_wal())")
@@ -82,7 +82,7 @@ make_gap() { find repo/archive -name "$unarchived-*" -delete; }
 restore_and_gap() {
   rebuild 'the backup'
   grep 'the WAL segments of timeline 1 before .* are archived' output
-  ls disk/a/global/only-in-backup disk/a.old/global/only-in-old-data disk/wal.old/archive_status >/dev/null
+  ls disk/a/pg_xact/only-in-backup disk/a.old/pg_xact/only-in-old-data disk/wal.old/archive_status >/dev/null
   ! grep BASE_BACKUP b.log || false
   await "$a" "current_setting('work_mem') = '5MB' and current_setting('restore_command') = ''"
 
@@ -90,7 +90,7 @@ restore_and_gap() {
   configure RESTORE_STALL_SECONDS 2
   rebuild 'the primary .* got no WAL'
   grep -q BASE_BACKUP b.log
-  [[ ! -e disk/a/global/only-in-backup && -e disk/a.old/global/only-in-old-data ]]
+  [[ ! -e disk/a/pg_xact/only-in-backup && -e disk/a.old/pg_xact/only-in-old-data ]]
   await "$a" "current_setting('work_mem') = '5MB'"
 }
 
@@ -107,7 +107,7 @@ bad_commands() {
   rebuild 'the backup' # as a standby, despite the recovery target
   configure RESTORE 'touch %p/part; sleep 60' RESTORE_SECONDS 1
   rebuild 'the primary .* more than 1 s'
-  [ -e disk/a.old/global/only-in-old-data ]
+  [ -e disk/a.old/pg_xact/only-in-old-data ]
 }
 
 interrupted() {
@@ -117,7 +117,7 @@ interrupted() {
   kill $!
   flock "$(getent passwd "$(id -un)" | cut -d : -f 6)/.rejoin-$(cksum <<<"$here/disk/a" | cut -d ' ' -f 1).lock" true
   rebuild 'the primary .* interrupted'
-  [ -e disk/a.old/global/only-in-old-data ]
+  [ -e disk/a.old/pg_xact/only-in-old-data ]
 }
 
 new_host() {
