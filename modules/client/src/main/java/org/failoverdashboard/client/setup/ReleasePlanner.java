@@ -172,7 +172,7 @@ public final class ReleasePlanner {
     }
     if (node.skipped()) {
       stays.add(
-          "%s: Everything, including the passwords. If the host returns, run 'failover release --host %s'"
+          "%s: Everything, including the passwords. If it used a replication slot, drop that on the other nodes, because it retains WAL. If the host returns, run 'failover release --host %s'"
               .formatted(node.name(), node.address()));
     }
     if (node.ipAddresses().isEmpty()
