@@ -42,7 +42,7 @@ final class AlterSystemCheck {
          where name = 'primary_slot_name' and sourcefile like '%/postgresql.auto.conf'
          order by seqno desc limit 1)
       where not exists (select from pg_stat_activity where pid <> pg_backend_pid()
-          and application_name = 'failover-dashboard' and state = 'active'
+          and usename = session_user and application_name = 'failover-dashboard' and state = 'active'
           and query ilike '%alter system%')
         and not exists (select from pg_file_settings where {unread})
       """
@@ -52,7 +52,7 @@ final class AlterSystemCheck {
   private static final String HUNG_SESSION_SQL =
       """
       select exists (select from pg_stat_activity
-        where application_name = 'failover-dashboard' and state = 'active'
+        where usename = session_user and application_name = 'failover-dashboard' and state = 'active'
           and query ilike 'alter system%' and query_start < now() - interval '2 seconds')
       """;
 

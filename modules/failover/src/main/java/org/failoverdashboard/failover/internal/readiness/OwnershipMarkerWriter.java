@@ -17,6 +17,7 @@ import org.failoverdashboard.core.readiness.OwnershipMarker;
 import org.failoverdashboard.core.readiness.OwnershipResolver;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository;
+import org.failoverdashboard.failover.internal.servers.ManagerDetectionSql;
 import org.failoverdashboard.failover.internal.servers.NodeSql;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -38,18 +39,26 @@ public final class OwnershipMarkerWriter {
   private static final Logger LOG = System.getLogger(OwnershipMarkerWriter.class.getName());
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Selects all markers. */
+  /** Any role can store such a setting, so only those of roles that may promote are markers. */
   static final String MARKERS_SQL =
       """
       select substr(setting, 1 + length('application_name=')) as hold
       from pg_db_role_setting, unnest(setconfig) setting
-      where setting like 'application_name=%s%%'\
+      where setting like 'application_name=%s%%'
+        and setdatabase = (select oid from pg_database where datname = 'template0')
+        and setrole <> 0 and (pg_get_userbyid(setrole) = current_user or %s)\
       """
-          .formatted(OwnershipMarker.PREFIX);
+          .formatted(OwnershipMarker.PREFIX, ManagerDetectionSql.mayPromote("setrole"));
 
-  /** Serializes writers across roles. */
+  /** Serializes writers across roles. Any login can hold this lock, which must not block them. */
   private static final String LOCK_SQL =
-      "select pg_advisory_xact_lock(hashtext('failover-dashboard'))";
+      """
+      select pg_advisory_xact_lock(hashtext('failover-dashboard'))
+      where not exists (select from pg_locks left join pg_stat_activity using (pid)
+        where locktype = 'advisory' and objid = hashtext('failover-dashboard')::oid
+          and (usesysid is null or not %s))
+      """
+          .formatted(ManagerDetectionSql.mayPromote("usesysid"));
 
   private static final String UNCHANGED_SQL =
       """
@@ -148,6 +157,7 @@ public final class OwnershipMarkerWriter {
               connection,
               "set transaction read write",
               "set local synchronous_commit = local",
+              "set local lock_timeout = '2s'",
               LOCK_SQL);
           String markerUnchanged =
               NodeSql.text(

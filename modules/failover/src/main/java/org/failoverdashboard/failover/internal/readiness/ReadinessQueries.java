@@ -19,6 +19,7 @@ import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.failoverdashboard.failover.internal.servers.JdbcReplicationSlots;
 import org.failoverdashboard.failover.internal.servers.LogicalSlotSql;
+import org.failoverdashboard.failover.internal.servers.ManagerDetectionSql;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -32,41 +33,6 @@ import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
  * <p>Version-dependent columns are read through JSON, so they are null where they do not exist.
  */
 final class ReadinessQueries {
-  /**
-   * Other programs that fail this server over, by what each leaves there. Patroni signs its
-   * sessions, and gives a server its settings on the command line, where they stay while Patroni
-   * itself is away (CMDLINE_OPTIONS in its postgresql/config.py). repmgrd wants its library loaded,
-   * and stays signed in: to the database repmgr, as people call it, or by that name (repmgr's
-   * dbutils.c, fallback_application_name). stolon names all slots by one prefix, which a standby's
-   * settings show (its common.go).
-   */
-  private static final String MANAGER_DETECTION_SQL =
-      """
-      select program, sign, command from (values
-        ('Patroni', 'its sessions are there', 'patronictl',
-          exists (select from pg_stat_activity
-                  where application_name in ('Patroni', 'Patroni heartbeat', 'Patroni restapi'))),
-        ('Patroni', 'it started the server', 'patronictl',
-          (select count(*) = 4 from pg_settings where source = 'command line' and name in
-            ('cluster_name', 'max_locks_per_transaction', 'max_worker_processes',
-             'track_commit_timestamp'))),
-        ('repmgrd', 'its library is loaded and its sessions are there', 'repmgr',
-          exists (select from pg_settings
-                  where name = 'shared_preload_libraries' and setting ~ '\\mrepmgr\\M')
-            and exists (select from pg_stat_activity
-                        where backend_type = 'client backend'
-                          and 'repmgr' in (datname, application_name))),
-        ('stolon', 'its replication slots are there', 'stolonctl',
-          exists (select from pg_replication_slots where slot_name like 'stolon\\_%')
-            or current_setting('primary_slot_name', true) like 'stolon\\_%'),
-        ('pg_auto_failover', 'its replication slots are there', 'pg_autoctl',
-          exists (select from pg_replication_slots
-                  where slot_name like 'pgautofailover_standby_%')),
-        ('CloudNativePG', 'it has the setting cnpg.config_sha256', 'kubectl cnpg',
-          current_setting('cnpg.config_sha256', true) is not null)
-      ) known(program, sign, command, there) where there
-      """;
-
   private static final Map<Kind, String> QUERIES_BY_KIND = new EnumMap<>(Kind.class);
 
   static {
@@ -245,7 +211,7 @@ final class ReadinessQueries {
           and current_setting('archive_mode') <> 'off'
           and (not pg_is_in_recovery() or current_setting('archive_mode') = 'always')
         """);
-    QUERIES_BY_KIND.put(Kind.MANAGER, MANAGER_DETECTION_SQL);
+    QUERIES_BY_KIND.put(Kind.MANAGER, ManagerDetectionSql.MANAGERS_SQL);
     QUERIES_BY_KIND.put(
         Kind.PGPOOL,
         """

@@ -49,9 +49,9 @@ final class PrimaryConninfoEditor {
   private static final String DETECT_MANAGER_SQL =
       """
       coalesce((select 'Patroni' from pg_stat_get_activity(null)
-                where application_name in ('Patroni', 'Patroni heartbeat', 'Patroni restapi')
-                limit 1), '')\
-      """;
+                where %s limit 1), '')\
+      """
+          .formatted(ManagerDetectionSql.PATRONI_NAME_CONDITION);
 
   private static final String FILE_ERROR_SQL =
       "select %s from pg_file_settings where %s limit 1"
@@ -129,9 +129,19 @@ final class PrimaryConninfoEditor {
 
   /** Rejects an unparsable upstream, which could not be repointed after the detach. */
   NodeOperations.Upstream upstream(Node standby) throws NodeOperationException {
-    NodeOperations.Upstream upstream = sql.run(standby, PrimaryConninfoEditor::queryUpstream);
+    NodeOperations.Upstream upstream =
+        sql.run(standby, connection -> verifyManager(connection, queryUpstream(connection)));
     parseConninfo(standby, upstream.connection());
     return upstream;
+  }
+
+  /** A separate query, because a failed primary can leave the shared catalogs locked. */
+  private static NodeOperations.Upstream verifyManager(
+      Connection connection, NodeOperations.Upstream upstream) throws SQLException {
+    return upstream.manager().isEmpty()
+            || text(connection, "select " + ManagerDetectionSql.PATRONI_SESSION_SQL).equals("t")
+        ? upstream
+        : new NodeOperations.Upstream(upstream.connection(), upstream.database());
   }
 
   /** Takes one round trip, unless the role may not read the configuration files. */

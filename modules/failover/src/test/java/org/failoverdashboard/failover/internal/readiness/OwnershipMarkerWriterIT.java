@@ -1,6 +1,7 @@
 package org.failoverdashboard.failover.internal.readiness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
 import static org.failoverdashboard.failover.internal.LabServers.queryValue;
 import static org.failoverdashboard.fixtures.NodeFixtures.node;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.readiness.OwnershipMarker;
 import org.failoverdashboard.core.readiness.ServerInspection;
@@ -159,6 +161,69 @@ final class OwnershipMarkerWriterIT {
           node(primary),
           TIMEOUT,
           connection -> OwnershipMarkerWriter.write(connection, before, ownershipMarker.text()));
+    }
+  }
+
+  @Test
+  void databaseOwnerCannotMarkTheClusterAsManagedElsewhere() throws Exception {
+    String forged = new OwnershipMarker(new UUID(9, 9), new UUID(3, 3), 99, 99, "app").text();
+    List<String> markersBefore = markerTexts(primary);
+    List<String> managersBefore = managers();
+    execute(primary, "create role app login password 'a'", "create database shop owner app");
+    try (Connection app = primary.server().connect("shop", "app", "a")) {
+      for (String scope : List.of("role app", "role app in database template0", "database shop")) {
+        Sql.execute(app, "alter %s set application_name = '%s'".formatted(scope, forged));
+      }
+      assertThat(markerTexts(primary)).isEqualTo(markersBefore);
+
+      Sql.execute(
+          app,
+          "set application_name = 'Patroni'",
+          "alter database shop set application_name = 'Patroni restapi'");
+      try (Connection superuser = primary.server().connect("shop")) {
+        // The driver always sends a name. A libpq client without one would get the database's.
+        superuser.setClientInfo("ApplicationName", "Patroni restapi");
+        assertThat(managers()).isSubsetOf(managersBefore);
+      }
+      for (String sql :
+          List.of(
+              "alter database shop set cnpg.config_sha256 = '0'",
+              "select pg_create_physical_replication_slot('stolon_1')")) {
+        assertThatThrownBy(() -> Sql.execute(app, sql)).hasMessageContaining("permission denied");
+      }
+    }
+  }
+
+  @Test
+  void advisoryLockOfOrdinaryLoginDoesNotBlockTheMarker() throws Exception {
+    execute(
+        primary,
+        "create role locker login password 'a'",
+        "create role third login password 'a' in role failover_act");
+    try (Connection locker = primary.server().connect("postgres", "locker", "a")) {
+      Sql.execute(locker, "select pg_advisory_lock(hashtext('failover-dashboard'))");
+      assertThat(writeMarker("third", String.join("\n", markerTexts(primary)), OWN_MARKER))
+          .isTrue();
+    } finally {
+      execute(primary, "drop role third");
+    }
+  }
+
+  @Test
+  void markerCountsIfItsRoleMayPromoteInAnotherDatabase() throws Exception {
+    String marker = new OwnershipMarker(new UUID(8, 8), new UUID(3, 3), 0, 1, "ops").text();
+    execute(
+        primary,
+        "create role promoters",
+        "create role ops in role promoters",
+        "create database ops",
+        "alter role ops in database template0 set application_name = '" + marker + "'");
+    try (Connection superuser = primary.server().connect("ops")) {
+      assertThat(markerTexts(primary)).doesNotContain(marker);
+      Sql.execute(superuser, "grant execute on function pg_promote to promoters");
+      assertThat(markerTexts(primary)).contains(marker);
+    } finally {
+      execute(primary, "drop role ops");
     }
   }
 }

@@ -70,7 +70,14 @@ class RepmgrIT {
       ChildProcess registration = run("repmgr", "-f", file.toString(), "primary", "register");
       assertThat(registration.awaitExit(TIMEOUT)).isTrue();
       assertThat(registration.exitCode()).as(registration.logTail()).isZero();
-      assertThat(detectedManagers(server)).isEmpty();
+      SqlClient.on(server, "postgres")
+          .execute("create role app login password 'a'", "create database repmgr owner app");
+      try (Connection app = server.connect("repmgr", "app", "a");
+          Connection superuser = server.connect("repmgr")) {
+        app.setClientInfo("ApplicationName", "repmgr");
+        superuser.setClientInfo("ApplicationName", "pg_dump");
+        assertThat(detectedManagers(server)).isEmpty();
+      }
 
       ChildProcess repmgrd =
           run("repmgrd", "-f", file.toString(), "--daemonize=false", "--no-pid-file");

@@ -130,6 +130,17 @@ final class JdbcNodeOperationsIT {
     }
   }
 
+  @Test
+  void ordinaryLoginNamedPatroniIsNoManager() throws Exception {
+    try (Connection session =
+        candidate
+            .server()
+            .connect("postgres", cluster.writer().user(), cluster.writer().password())) {
+      session.setClientInfo("ApplicationName", "Patroni");
+      assertThat(servers.upstream(node(candidate)).manager()).isEmpty();
+    }
+  }
+
   /** What is changed in that file weeks later would have no effect otherwise. */
   @Test
   void restoresUpstreamToItsOriginalConfigurationFile() throws Exception {
