@@ -175,6 +175,8 @@ tests:
       - {series: 'failover_readiness_findings{check="logical-consumers-blocked", instance="one"}', values: 1x20}
       - {series: 'failover_readiness_findings{check="archiving-stalled", instance="one"}', values: 1x20}
       - {series: 'failover_readiness_findings{check="archive-gap", instance="one"}', values: 1x20}
+      - {series: 'failover_readiness_findings{check="archiving-stopped", instance="one"}', values: 1x20}
+      - {series: 'failover_readiness_findings{check="protection-lost", instance="one"}', values: 1x20}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 2m
@@ -183,3 +185,5 @@ tests:
           - {labels: '{alertname="FailoverLogicalConsumersBlocked"}', value: 1}
           - {labels: '{alertname="FailoverArchivingFails"}', value: 1}
           - {labels: '{alertname="FailoverArchiveGap"}', value: 1}
+          - {labels: '{alertname="FailoverArchivingStopped"}', value: 1}
+          - {labels: '{alertname="FailoverProtectionLost"}', value: 1}

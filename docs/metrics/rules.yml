@@ -96,6 +96,22 @@ groups:
           summary: A WAL archiver fails or hangs
           description: WAL accumulates, and backups cannot be recovered to the present. The Readiness page names the server.
           runbook_url: docs/operations/monitoring.md#archiving-fails
+      - alert: FailoverProtectionLost
+        expr: max(failover_readiness_findings{check="protection-lost"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A protected cluster has become monitored only
+          description: A failed primary would not be replaced. The Readiness page names the cluster and the cause.
+          runbook_url: docs/operations/monitoring.md#protection-lost
+      - alert: FailoverArchivingStopped
+        expr: max(failover_readiness_findings{check="archiving-stopped"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A cluster no longer archives WAL
+          description: Backups cannot be recovered to the present. The Readiness page names the cluster and the cause.
+          runbook_url: docs/operations/monitoring.md#archiving-stopped
       - alert: FailoverArchiveGap
         expr: max(failover_readiness_findings{check=~"archive-gap|archive-gap-permanent"}) > 0
         for: 1m

@@ -10,6 +10,7 @@ import { clusterLook, diagnosisLook, nodeLook } from "./words.js";
 
 /** Findings that need an operator even while a failover would work, with their headings. */
 const URGENT = {
+  "protection-lost": "Protection lost",
   "rejoin-failed": "Rejoin failed",
   "standby-diverged": "Standby diverged",
   "wal-gone": "Standby lacks WAL",
@@ -26,6 +27,9 @@ const URGENT = {
 };
 /** Findings that also need an operator, but can wait until the cluster is protected again. */
 const IMPORTANT = {
+  "archiving-stopped": "Archiving stopped",
+  "settings-differ": "Settings differ",
+  "less-kept-after": "Settings differ",
   "archiving-fails": "Archiving fails",
   "archiving-stalled": "Archiving stalled",
   "archive-gap-permanent": "Possible archive gap",
@@ -53,6 +57,7 @@ export const JOB_KINDS = { RESTART: "Rolling restart", REBUILD: "Rebuild" };
 export function fixFor({ check, node }) {
   if (Object.hasOwn(DIALOGS, check)) return { does: DIALOGS[check][0], node, word: DIALOGS[check][1](node) };
   if (check === "archive-gap" || check === "archive-gap-permanent") return DISMISS_GAP;
+  if (check === "archiving-stopped") return { does: "accept-no-archiving", word: "Accept the change …", secondary: true };
   if (check === "password-refused") return { inventory: `/nodes/${encodeURIComponent(node)}`, word: `Update the password of ${node} …` };
   return INVENTORY.has(check) ? { inventory: "", word: "Change it in the inventory …" } : null;
 }

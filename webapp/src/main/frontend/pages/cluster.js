@@ -24,6 +24,7 @@ import { alertsOf, asked } from "../parts/open-alerts.js";
 import { Past } from "../parts/past.js";
 import { policy } from "../parts/policy.js";
 import { readiness } from "../parts/readiness.js";
+import { settingDifferences } from "../parts/setting-differences.js";
 import { replicationTab } from "../parts/replication.js";
 import { tags } from "../parts/tags.js";
 import { topology } from "../parts/topology.js";
@@ -76,6 +77,8 @@ const TABS = {
       show(place("verdict"), item ? [h("p", { class: "state" }, badge(verdictLook(item))), h("p", null, ended(item.verdict.reason))] : placeholder(error));
       show(place("coverage"), item && coverage(item));
       show(place("readiness"), item && readiness(item));
+      place("setting-differences").hidden = !item?.settings;
+      show(place("setting-differences"), item?.settings && settingDifferences(item.settings));
       place("what-if-details").hidden = !item?.explanation;
       show(place("what-if"), item?.explanation && explained(item.explanation));
     };

@@ -9,6 +9,7 @@ import { actionLink } from "./action-link.js";
 import { SetSwitchover } from "./appointments.js";
 import { DismissArchiveGap } from "./archive-gap.js";
 import { Maintenance, Pause, TakeOver } from "./hands-off.js";
+import { AcceptNoArchiving } from "./no-archiving.js";
 import { menu } from "./menu.js";
 import { Order } from "./order.js";
 
@@ -62,6 +63,7 @@ export function startDialogs(view, jobs) {
     ...Object.fromEntries(["failover", "adopt", "commit-alone", "drill"].map((kind) => [kind, new Order(kind, cluster)])),
     set: new SetSwitchover(cluster), pause: new Pause(cluster), maintenance: new Maintenance(cluster), "take-over": new TakeOver(cluster),
     "dismiss-archive-gap": new DismissArchiveGap("dismiss-archive-gap", cluster),
+    "accept-no-archiving": new AcceptNoArchiving("accept-no-archiving", cluster),
     ...Object.fromEntries(Object.entries(JOB_DIALOGS).map(([does, action]) => [does, { open: (subject) => subject && jobs.open(cluster(), action, subject) }])),
   };
   on("click", Object.keys(dialogs).map((does) => `[data-do=${does}]`).join(), ({ dataset }, event) => {

@@ -182,6 +182,7 @@ public final class PermissionTable {
         "POST /clusters/{}/appointments",
         "POST /clusters/{}/appointments/{}/call-off",
         "POST /clusters/{}/archive-gap/dismiss",
+        "POST /clusters/{}/accept-no-archiving",
         "POST /clusters/{}/take-over",
         "POST /clusters/{}/pause",
         "POST /clusters/{}/resume",

@@ -22,6 +22,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.SettingComparison;
 import org.failoverdashboard.core.api.WalRemovalForecast;
 import org.failoverdashboard.failover.api.ClusterAssessment;
 import org.failoverdashboard.failover.api.FailoverPrediction;
@@ -70,6 +71,7 @@ public class ReadinessResource {
    * @param lastDrillAt the latest completed drill or switchover among the recent incidents; null in
    *     lists
    * @param walRemoval when absent or lagging standbys can lose their WAL; empty in lists
+   * @param settings how the standbys differ from the primary; null in lists, or if unknown
    */
   public record ReadinessItem(
       String cluster,
@@ -83,14 +85,16 @@ public class ReadinessResource {
       List<Finding> unverified,
       List<FailureCoverage> coverage,
       @Nullable Instant lastDrillAt,
-      List<WalRemovalForecast> walRemoval) {
+      List<WalRemovalForecast> walRemoval,
+      @Nullable SettingComparison settings) {
     static ReadinessItem from(
         Cluster cluster,
         ClusterAssessment assessment,
         @Nullable ExplanationItem explanation,
         List<FailureCoverage> coverage,
         List<Incident> incidents,
-        List<WalRemovalForecast> walRemoval) {
+        List<WalRemovalForecast> walRemoval,
+        @Nullable SettingComparison settings) {
       Readiness readiness = assessment.readiness();
       return new ReadinessItem(
           cluster.name(),
@@ -110,7 +114,8 @@ public class ReadinessResource {
               .map(Incident::startedAt)
               .findFirst()
               .orElse(null),
-          walRemoval);
+          walRemoval,
+          settings);
     }
   }
 
@@ -172,7 +177,8 @@ public class ReadinessResource {
         prediction == null ? null : ExplainResource.toItem(prediction, incidents),
         prediction == null ? List.of() : coverage(cluster, assessment.verdict(), incidents),
         incidents,
-        walRemoval);
+        walRemoval,
+        readinessService.settings(cluster.id()).orElse(null));
   }
 
   private List<FailureCoverage> coverage(
@@ -205,7 +211,8 @@ public class ReadinessResource {
                     null,
                     List.of(),
                     List.of(),
-                    List.of()))
+                    List.of(),
+                    null))
             .sorted(
                 Comparator.comparing((ReadinessItem item) -> !Boolean.FALSE.equals(item.ready()))
                     .thenComparing(ReadinessResource::urgencyRank)

@@ -34,6 +34,8 @@ public final class AlertResolutions {
       case "command-failed" -> "No fence command or hook is failing";
       case "setup-broken" -> "No host or load balancer check is failing";
       case "archiving-fails" -> "No archiver is known to fail";
+      case "archiving-stopped" -> "WAL archiving is configured again, or its end was accepted";
+      case "protection-lost" -> "The cluster is managed here again, or the change was accepted";
       case "archive-gap" -> "The archive gap is closed or dismissed";
       case "paused" -> "Automatic failover is no longer paused";
       case "redis-away" -> "Redis is available";

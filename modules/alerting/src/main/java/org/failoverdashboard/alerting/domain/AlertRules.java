@@ -99,6 +99,9 @@ public final class AlertRules {
   private static boolean hasEnoughData(Alert alert, ClusterAlertFacts cluster) {
     return switch (alert.kind()) {
       case NOT_READY -> cluster.readiness() != null && !cluster.view().paused();
+      case ReadinessAlerts.PROTECTION_LOST ->
+          ReadinessAlerts.isPrimaryInspected(cluster) && !cluster.view().paused();
+      case ArchiveAlerts.ARCHIVING_STOPPED -> ReadinessAlerts.isPrimaryInspected(cluster);
       case ArchiveAlerts.ARCHIVING_FAILS -> ArchiveAlerts.isArchiverKnown(cluster);
       case CERTIFICATE_EXPIRING,
           ArchiveAlerts.ARCHIVE_GAP,

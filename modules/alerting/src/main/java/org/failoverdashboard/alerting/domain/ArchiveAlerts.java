@@ -11,6 +11,7 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 /** Alerts about WAL that does not reach the archive. */
 final class ArchiveAlerts {
   static final String ARCHIVING_FAILS = "archiving-fails";
+  static final String ARCHIVING_STOPPED = "archiving-stopped";
   static final String ARCHIVE_GAP = "archive-gap";
 
   /** A former primary that is still reachable usually closes the gap within this time. */
@@ -26,6 +27,14 @@ final class ArchiveAlerts {
               "WAL is archived again",
               "WAL accumulates on the server, and backups cannot be recovered to the present. Check archive_command and the server log.",
               matchFindings("archiving-fails", "archiving-stalled")),
+          new AlertRule(
+              ARCHIVING_STOPPED,
+              WARNING,
+              Duration.ofSeconds(5),
+              "a cluster has archived WAL before, and its primary is not configured to",
+              "the primary archives again, or a user accepts the change",
+              "Backups cannot be recovered to the present. Restore archive_mode and archive_command and take a new full backup, or accept the change on the cluster page.",
+              matchFindings(ARCHIVING_STOPPED)),
           new AlertRule(
               ARCHIVE_GAP,
               WARNING,

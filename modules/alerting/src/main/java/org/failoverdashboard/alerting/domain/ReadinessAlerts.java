@@ -1,5 +1,6 @@
 package org.failoverdashboard.alerting.domain;
 
+import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
 import static org.failoverdashboard.alerting.api.Severity.WARNING;
 import static org.failoverdashboard.alerting.domain.AlertConditions.FIVE_MINUTES;
 import static org.failoverdashboard.alerting.domain.AlertConditions.NO_DELAY;
@@ -10,16 +11,19 @@ import static org.failoverdashboard.alerting.domain.StandbyAlerts.unavailableSta
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 
 /** Alerts about problems that would hinder a future failover. */
 final class ReadinessAlerts {
   static final String NOT_READY = "not-ready";
+  static final String PROTECTION_LOST = "protection-lost";
   static final String COMMAND_FAILED = "command-failed";
   static final String CERTIFICATE_EXPIRING = "certificate-ends";
   private static final Duration PAUSED_ALERT_DELAY = Duration.ofMinutes(15);
@@ -35,6 +39,14 @@ final class ReadinessAlerts {
               "A failed primary would not be replaced automatically. The Readiness page"
                   + " lists the problems and how to fix them.",
               ReadinessAlerts::matchNotReady),
+          new AlertRule(
+              PROTECTION_LOST,
+              CRITICAL,
+              Duration.ofSeconds(5),
+              "a cluster that had automatic failover has become monitored only, and is not paused",
+              "the cluster is managed here again, or an operator turns off automatic failover or declares the other manager",
+              "Failover Dashboard would not replace a failed primary. The cluster page names the cause. If the change is intended, turn off automatic failover in the policy.",
+              matchFindings(PROTECTION_LOST)),
           new AlertRule(
               CERTIFICATE_EXPIRING,
               WARNING,
@@ -94,5 +106,17 @@ final class ReadinessAlerts {
                 .findFirst()
                 .map(node -> cluster.createMatch(node.region(), summary))
                 .orElseGet(() -> cluster.createMatch(summary)));
+  }
+
+  /** A finding also disappears while its server cannot be inspected, which proves no recovery. */
+  static boolean isPrimaryInspected(ClusterAlertFacts cluster) {
+    Readiness readiness = cluster.readiness();
+    return readiness != null
+        && (cluster.diagnosis() == Diagnosis.Kind.FOLLOWING
+            || (cluster.diagnosis().primaryResponds()
+                && readiness.unverified().stream()
+                    .noneMatch(it ->
+                        it.check().equals("server-checks")
+                            && Objects.equals(it.node(), readiness.primary()))));
   }
 }

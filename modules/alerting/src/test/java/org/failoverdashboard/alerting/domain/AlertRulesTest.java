@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.api.NotificationChannel;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
@@ -53,6 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AlertRulesTest {
   private static final ClusterAlertFacts HEALTHY_CLUSTER =
@@ -251,6 +253,14 @@ class AlertRulesTest {
             facts(
                 withFindings(finding("archive-gap-permanent", Severity.WORTH_KNOWING, "orders-1"))),
             Map.of("orders/archive-gap", "It is archive-gap-permanent.")),
+        new Case(
+            "archiving has stopped",
+            facts(withFindings(finding("archiving-stopped", Severity.WORTH_KNOWING, null))),
+            Map.of("orders/archiving-stopped", "It is archiving-stopped.")),
+        new Case(
+            "the cluster became monitored only",
+            facts(withFindings(finding("protection-lost", Severity.WORTH_KNOWING, null))),
+            Map.of("orders/protection-lost", "It is protection-lost.")),
         new Case(
             "a hook failed",
             facts(withFindings(finding("command-failed", Severity.WORTH_KNOWING, null))),
@@ -496,6 +506,19 @@ class AlertRulesTest {
         actsAt,
         null,
         null);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"protection-lost", "archiving-stopped"})
+  void lostSafeguardResolvesOnlyAfterThePrimaryWasChecked(String kind) {
+    Alert alert =
+        Fleets.alert("orders", kind, org.failoverdashboard.alerting.api.Severity.WARNING, 0);
+    ClusterAlertFacts failed =
+        cluster("orders", Diagnosis.Kind.PRIMARY_DEAD, NodeState.DOWN, NodeState.STREAMING);
+
+    assertThat(AlertRules.hasEnoughData(alert, facts(HEALTHY_CLUSTER))).isFalse();
+    assertThat(AlertRules.hasEnoughData(alert, facts(withFindings(failed)))).isFalse();
+    assertThat(AlertRules.hasEnoughData(alert, facts(withFindings()))).isTrue();
   }
 
   private static ClusterAlertFacts withFindings(Finding... findings) {

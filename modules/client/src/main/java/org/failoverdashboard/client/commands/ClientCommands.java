@@ -27,6 +27,7 @@ public final class ClientCommands {
           JobCommand.Rebuild.class,
           RetryRejoinCommand.class,
           DismissArchiveGapCommand.class,
+          AcceptNoArchivingCommand.class,
           RegionMoveCommand.Evacuate.class,
           RegionMoveCommand.Failback.class,
           WaitCommand.class,

@@ -116,7 +116,27 @@ final class ReadinessCommand extends ViewCommand {
       output.append(formatCheck(finding, node + " (" + severity + ")"));
     }
     view.path("unverified").forEach(check -> output.append(formatCheck(check, " (not verified)")));
-    return output.toString();
+    return output + formatSettings(view.path("settings"));
+  }
+
+  private static String formatSettings(JsonNode comparison) {
+    if (!comparison.isObject()) {
+      return "";
+    }
+    Table table = new Table("SETTING", "STANDBY", "VALUE", "ON THE PRIMARY", "IF PROMOTED");
+    for (JsonNode it : comparison.path("differences")) {
+      table.add(
+          text(it, "name"),
+          text(it, "node"),
+          text(it, "value"),
+          text(it, "primary_value"),
+          text(it, "effect"));
+    }
+    return "\n\nSettings of %s, compared with %s:\n%s"
+        .formatted(
+            Fields.list(comparison, "compared"),
+            text(comparison, "primary"),
+            table.orElse("No differences."));
   }
 
   private static String formatCheck(JsonNode check, String qualifier) {

@@ -88,6 +88,10 @@ public record Readiness(
   /** Checks that block no operation, but report harm that grows until an operator acts. */
   private static final Set<String> URGENT_ADVICE =
       Set.of(
+          "settings-differ",
+          "less-kept-after",
+          "protection-lost",
+          "archiving-stopped",
           "archiving-fails",
           "archiving-stalled",
           "archive-gap",

@@ -23,6 +23,10 @@ public record ArchiverState(
     String lastArchived,
     Map<Integer, Long> oldestSegments,
     Set<String> backfilled) {
+  /** Matches an archive_command that succeeds without archiving anything. */
+  public static final String NO_OP_COMMAND_REGEX =
+      "^\\s*((/usr)?(/bin/)?true|:|cd [.]|exit 0)\\s*(#.*)?$";
+
   boolean isArchiving() {
     return method != BackfillMethod.NONE;
   }

@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.readiness;
 
 import java.util.List;
+import java.util.Set;
 import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.core.archive.ArchiveGap;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param controlRegion the region of the control primary; null if unknown
  * @param betterControlRegion a region with an instance and fewer primaries; null if there is none
  * @param clientProblems the faults of the cluster's poolers and DNS names
+ * @param safeguards those that the cluster is expected to have
  */
 public record DeploymentFacts(
     boolean rejoins,
@@ -23,7 +25,26 @@ public record DeploymentFacts(
     @Nullable String betterControlRegion,
     List<ClientProblem> clientProblems,
     List<HostCheck> hostChecks,
-    List<ArchiveGap> archiveGaps) {
+    List<ArchiveGap> archiveGaps,
+    Set<Safeguard> safeguards) {
+  /** Creates the facts that all clusters share. */
+  public DeploymentFacts(
+      boolean rejoins,
+      boolean rejoinsByName,
+      boolean stopsPrimary,
+      @Nullable String controlRegion,
+      @Nullable String betterControlRegion) {
+    this(
+        rejoins,
+        rejoinsByName,
+        stopsPrimary,
+        controlRegion,
+        betterControlRegion,
+        List.of(),
+        List.of(),
+        List.of(),
+        Set.of());
+  }
 
   public DeploymentFacts withClientProblems(List<ClientProblem> problems) {
     return new DeploymentFacts(
@@ -34,7 +55,8 @@ public record DeploymentFacts(
         betterControlRegion,
         problems,
         hostChecks,
-        archiveGaps);
+        archiveGaps,
+        safeguards);
   }
 
   /** Host access replaces the configured rejoin command. */
@@ -47,7 +69,8 @@ public record DeploymentFacts(
         betterControlRegion,
         clientProblems,
         hosts.checks(),
-        archiveGaps);
+        archiveGaps,
+        safeguards);
   }
 
   public DeploymentFacts withArchiveGaps(List<ArchiveGap> gaps) {
@@ -59,6 +82,20 @@ public record DeploymentFacts(
         betterControlRegion,
         clientProblems,
         hostChecks,
-        gaps);
+        gaps,
+        safeguards);
+  }
+
+  public DeploymentFacts withSafeguards(Set<Safeguard> expected) {
+    return new DeploymentFacts(
+        rejoins,
+        rejoinsByName,
+        stopsPrimary,
+        controlRegion,
+        betterControlRegion,
+        clientProblems,
+        hostChecks,
+        archiveGaps,
+        expected);
   }
 }

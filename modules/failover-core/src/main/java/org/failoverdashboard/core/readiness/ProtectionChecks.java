@@ -115,20 +115,6 @@ final class ProtectionChecks {
                   + " again. Enough standbys are streaming.",
               "ALTER SYSTEM SET synchronous_standby_names = '{value}'" + RELOAD_SQL),
           new ReadinessCheck(
-              "less-kept-after",
-              WORTH_KNOWING,
-              "WAL archiving or logical decoding is enabled on the primary but not on a"
-                  + " standby",
-              checkPrimary((context, primary) ->
-                  context
-                      .standbys()
-                      .flatMap(standby ->
-                          StandbyFindings.missingWalFeatures(primary, standby)
-                              .map(description -> Hit.onServer(standby, description, "")))),
-              "If {node} is promoted, {name}.",
-              "Copy archive_mode, archive_command and wal_level from the primary, and"
-                  + " schedule a restart."),
-          new ReadinessCheck(
               "does-not-wait",
               WORTH_KNOWING,
               "commits wait for standbys, but not those of a role, a database or a subscription",

@@ -36,6 +36,8 @@ public final class ReadinessTable {
               RecoveryChecks.CHECKS,
               HostChecks.CHECKS,
               RejoinChecks.CHECKS,
+              SafeguardChecks.CHECKS,
+              SettingChecks.CHECKS,
               ProtectionChecks.CHECKS,
               RegionChecks.CHECKS,
               SynchronizedSlotChecks.CHECKS,

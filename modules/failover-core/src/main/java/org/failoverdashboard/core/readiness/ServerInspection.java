@@ -14,18 +14,20 @@ import org.jspecify.annotations.Nullable;
  * @param refusal why the connection or query failed; null on success
  * @param rights the privileges of the Failover Dashboard role
  * @param facts all other results, see {@link Fact}
+ * @param configuration the settings to compare; null if they could not be read
  */
 public record ServerInspection(
     Node node,
     @Nullable Refusal refusal,
     List<NodePrivilege> rights,
     List<Fact> facts,
-    LogicalSlotState logicalSlots) {
+    LogicalSlotState logicalSlots,
+    @Nullable ServerConfiguration configuration) {
 
   /** Creates the result for a server without logical decoding. */
   public ServerInspection(
       Node node, @Nullable Refusal refusal, List<NodePrivilege> privileges, List<Fact> facts) {
-    this(node, refusal, privileges, facts, LogicalSlotState.NONE);
+    this(node, refusal, privileges, facts, LogicalSlotState.NONE, null);
   }
 
   /**
@@ -43,6 +45,7 @@ public record ServerInspection(
           "archive_mode",
           "data_checksums",
           "default_transaction_read_only",
+          "effective_wal_level",
           "fsync",
           "full_page_writes",
           "idle_replication_slot_timeout",
@@ -204,7 +207,8 @@ public record ServerInspection(
         refusal,
         rights,
         Stream.concat(facts.stream(), extraFacts.stream()).toList(),
-        logicalSlots);
+        logicalSlots,
+        configuration);
   }
 
   boolean hasResponded() {

@@ -160,23 +160,6 @@ final class StandbyFindings {
     return context.primary().flatMap(it -> it.numericValue(Kind.OLDEST_WAL)).orElse(0L) > position;
   }
 
-  /** Lists the WAL features that the primary has and the standby lacks. */
-  static Stream<String> missingWalFeatures(ServerInspection primary, ServerInspection standby) {
-    return Stream.concat(
-        primary.archives() && !standby.archives()
-            ? Stream.of("WAL archiving would stop, which breaks point-in-time recovery")
-            : Stream.empty(),
-        hasLogicalWalLevel(primary) && !hasLogicalWalLevel(standby)
-            ? Stream.of(
-                "logical decoding would be unavailable, which stops subscribers and change"
-                    + " data capture")
-            : Stream.empty());
-  }
-
-  private static boolean hasLogicalWalLevel(ServerInspection server) {
-    return server.setting("wal_level").equals("logical");
-  }
-
   /** Finds standbys whose password file has no entry for another candidate. */
   static Stream<Hit> findMissingPasswords(ReadinessContext context) {
     return context

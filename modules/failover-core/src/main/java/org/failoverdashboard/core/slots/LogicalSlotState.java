@@ -10,7 +10,7 @@ import java.util.Set;
  * @param freeSlots the unused part of {@code max_replication_slots}
  */
 public record LogicalSlotState(Set<Condition> conditions, int freeSlots, List<LogicalSlot> slots) {
-  /** The state of a server whose {@code wal_level} is not {@code logical}. */
+  /** The state of a server whose effective {@code wal_level} is not {@code logical}. */
   public static final LogicalSlotState NONE = new LogicalSlotState(Set.of(), 0, List.of());
 
   /** A property of the server, or a privilege of the Failover Dashboard role on it. */

@@ -2,6 +2,7 @@ package org.failoverdashboard.core.readiness;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.SettingScope;
 import org.failoverdashboard.core.archive.ArchiveGap;
 import org.failoverdashboard.core.archive.ArchivePosition;
 import org.failoverdashboard.core.archive.BackfillMethod;
@@ -50,8 +52,7 @@ final class Answers {
 
   private OwnershipRecord ownershipRecord = OwnershipRecord.of(OWN_INSTALLATION);
   private @Nullable ManagerStatus managerStatus;
-  private DeploymentFacts deploymentFacts =
-      new DeploymentFacts(true, true, true, null, null, List.of(), List.of(), List.of());
+  private DeploymentFacts deploymentFacts = new DeploymentFacts(true, true, true, null, null);
 
   Answers(TestCluster cluster) {
     this.cluster = cluster;
@@ -148,20 +149,17 @@ final class Answers {
   }
 
   Answers withoutRejoinCommand() {
-    deploymentFacts =
-        new DeploymentFacts(false, false, false, null, null, List.of(), List.of(), List.of());
+    deploymentFacts = new DeploymentFacts(false, false, false, null, null);
     return this;
   }
 
   Answers rejoiningWithoutNames() {
-    deploymentFacts =
-        new DeploymentFacts(true, false, true, null, null, List.of(), List.of(), List.of());
+    deploymentFacts = new DeploymentFacts(true, false, true, null, null);
     return this;
   }
 
   Answers controlRegion(String region) {
-    deploymentFacts =
-        new DeploymentFacts(true, true, true, region, null, List.of(), List.of(), List.of());
+    deploymentFacts = new DeploymentFacts(true, true, true, region, null);
     return this;
   }
 
@@ -236,8 +234,26 @@ final class Answers {
             null,
             privileges(),
             facts(name),
-            logicalSlots.getOrDefault(name, LogicalSlotState.NONE))
+            logicalSlots.getOrDefault(name, LogicalSlotState.NONE),
+            configuration(name))
         : new ServerInspection(cluster.node(name), refusal, List.of(), List.of());
+  }
+
+  private ServerConfiguration configuration(String node) {
+    Map<String, SettingValue> settings = new HashMap<>();
+    for (Fact fact : facts(node)) {
+      if (fact.kind() == Kind.SETTING && SettingScope.of(fact.name()) == SettingScope.CLUSTER) {
+        settings.put(
+            fact.name(),
+            new SettingValue(fact.value(), fact.name().startsWith("max_") ? "0" : "", false));
+      }
+    }
+    return new ServerConfiguration(settings, Set.of(), true);
+  }
+
+  Answers expects(Safeguard safeguard) {
+    deploymentFacts = deploymentFacts.withSafeguards(Set.of(safeguard));
+    return this;
   }
 
   private List<NodePrivilege> privileges() {

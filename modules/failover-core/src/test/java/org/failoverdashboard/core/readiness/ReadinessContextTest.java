@@ -53,7 +53,7 @@ class ReadinessContextTest {
     ReadinessContext context =
         ReadinessContext.create(
                 cluster.snapshot(),
-                new DeploymentFacts(true, true, true, null, null, List.of(), List.of(), List.of()),
+                new DeploymentFacts(true, true, true, null, null),
                 servers.ownership())
             .withFindings(
                 List.of(new Finding("any", severity, "beta", "It is so.", "Mend it.", null)));

@@ -524,7 +524,16 @@ class ReadinessTableTest {
                     .set("alpha", "archive_command", "true")
                     .set("beta", "archive_mode", "on")
                     .set("beta", "archive_library", "true"),
-            "less-kept-after gamma"),
+            "less-kept-after gamma",
+            "settings-differ beta"),
+        new Case(it -> it.set("beta", "timezone", "Asia/Tokyo"), "settings-differ beta"),
+        new Case(it -> it.expects(Safeguard.ARCHIVING), "archiving-stopped alpha"),
+        new Case(
+            it ->
+                it.expects(Safeguard.FAILOVER)
+                    .withMarker("alpha", Answers.OTHER_INSTALLATION, 1, 1),
+            "protection-lost",
+            "held-elsewhere"),
         new Case(
             it -> it.set("alpha", "wal_level", "logical").set("beta", "wal_level", "logical"),
             "less-kept-after gamma"),

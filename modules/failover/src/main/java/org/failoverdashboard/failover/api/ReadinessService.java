@@ -3,6 +3,7 @@ package org.failoverdashboard.failover.api;
 import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.SettingComparison;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Provides the results of the readiness checks. */
@@ -24,4 +25,7 @@ public interface ReadinessService {
 
   /** Returns the ids of all checks. */
   List<String> checks();
+
+  /** Compares the settings of the last check; empty unless it read the primary and a standby. */
+  Optional<SettingComparison> settings(ClusterId cluster);
 }

@@ -49,6 +49,7 @@ import org.failoverdashboard.failover.internal.readiness.DeploymentInspector;
 import org.failoverdashboard.failover.internal.readiness.OwnershipMarkerWriter;
 import org.failoverdashboard.failover.internal.readiness.OwnershipStore;
 import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
+import org.failoverdashboard.failover.internal.readiness.SafeguardStore;
 import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository;
 import org.failoverdashboard.failover.internal.servers.JdbcReplicationSlots;
 import org.failoverdashboard.failover.internal.servers.NodeSql;
@@ -225,6 +226,7 @@ final class FailoverBeans {
       ManagerClient managers,
       OwnershipMarkerWriter markers,
       ArchiveGapStore archiveGaps,
+      Provider<SafeguardStore> safeguards,
       LoadBalancerPolls polls,
       Provider<ClientRouter> clients,
       Provider<ReplicationSlotReconciler> slots,
@@ -249,6 +251,7 @@ final class FailoverBeans {
             threads,
             time);
     readiness.includeArchiveGaps(archiveGaps::gaps);
+    readiness.includeSafeguards(cluster -> safeguards.get().expected(cluster));
     readiness.includeSlotNames(() -> slots.get().slotNames());
     readiness.includeClientProblems(cluster -> {
       List<ClientProblem> problems = new ArrayList<>(clients.get().problems(cluster));

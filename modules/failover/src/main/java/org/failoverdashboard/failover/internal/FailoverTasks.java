@@ -25,6 +25,7 @@ import org.failoverdashboard.failover.internal.operations.DefaultSwitchoverSched
 import org.failoverdashboard.failover.internal.operations.DrillSwitchback;
 import org.failoverdashboard.failover.internal.readiness.OwnershipStore;
 import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
+import org.failoverdashboard.failover.internal.readiness.SafeguardStore;
 import org.failoverdashboard.failover.internal.servers.FenceMonitor;
 import org.failoverdashboard.failover.internal.servers.LogicalSlotReconciler;
 import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
@@ -77,6 +78,7 @@ record FailoverTasks(
       DefaultSwitchoverScheduler scheduler,
       ArchiveGapStore archiveGaps,
       ArchiveMonitor archives,
+      SafeguardStore safeguards,
       RejoinCoordinator rejoins,
       JobExecutor jobs,
       DrillSwitchback drills,
@@ -98,6 +100,7 @@ record FailoverTasks(
             new Step("run-maintenance-jobs", jobs::reconcile),
             new Step("switch-back-after-drills", () -> drills.submitDue(logicalSlots.preparing())),
             new Step("check-hooks", () -> hooks.refresh(readiness)),
+            new Step("record-safeguards", safeguards::reconcile),
             new Step("expire-approvals", approvals::expire),
             new Step("read-ownership", ownership::read));
     return withControlDatabase(

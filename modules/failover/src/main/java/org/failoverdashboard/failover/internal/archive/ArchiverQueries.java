@@ -22,14 +22,15 @@ final class ArchiverQueries {
         case when current_setting('archive_mode') = 'off'
             or current_setting('cnpg.config_sha256', true) is not null then 'NONE'
           when current_setting('archive_library', true) <> '' then 'QUEUE'
-          when command ~ '^\\s*((/usr)?(/bin/)?true|:|cd [.]|exit 0)\\s*(#.*)?$' then 'NONE'
+          when command ~ '%s' then 'NONE'
           when command ~ '^\\s*$|pgbackrest' then 'QUEUE'
           else 'COMMAND' end,
         current_setting('archive_mode') = 'always', coalesce(last_archived_wal, ''),
         case when not pg_is_in_recovery() then pg_walfile_name(pg_current_wal_flush_lsn()) end,
         case when not pg_is_in_recovery() then pg_current_wal_flush_lsn()::text end
       from pg_control_system(), pg_stat_archiver, current_setting('archive_command') command
-      """;
+      """
+          .formatted(ArchiverState.NO_OP_COMMAND_REGEX);
 
   /** Unlike pg_stat_archiver, the status files also cover an archiver that has never succeeded. */
   private static final String PENDING_FILES_SQL =

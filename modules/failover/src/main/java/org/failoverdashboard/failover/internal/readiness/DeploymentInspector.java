@@ -45,10 +45,7 @@ public final class DeploymentInspector {
         controlRegion.orElse(null),
         controlRegion
             .flatMap(region -> ControlPlacement.betterRegion(region, running, primaryRegions()))
-            .orElse(null),
-        List.of(),
-        List.of(),
-        List.of());
+            .orElse(null));
   }
 
   private List<String> primaryRegions() {

@@ -28,6 +28,7 @@ import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.SettingComparison;
 import org.failoverdashboard.core.archive.ArchiveGap;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.readiness.DeploymentFacts;
@@ -37,7 +38,9 @@ import org.failoverdashboard.core.readiness.OwnershipRecord;
 import org.failoverdashboard.core.readiness.OwnershipResolver;
 import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.core.readiness.RecoveryChecks;
+import org.failoverdashboard.core.readiness.Safeguard;
 import org.failoverdashboard.core.readiness.ServerInspection;
+import org.failoverdashboard.core.readiness.SettingComparator;
 import org.failoverdashboard.core.readiness.StandbyRetentionRules;
 import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.failoverdashboard.core.supervise.PreflightChecks;
@@ -111,6 +114,11 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   /** The archive gaps that the last check of each cluster included. */
   private final Map<ClusterId, List<ArchiveGap>> checkedGaps = new ConcurrentHashMap<>();
+
+  private volatile Function<ClusterId, Set<Safeguard>> safeguards = _ -> Set.of();
+
+  /** The expected safeguards that the last check of each cluster included. */
+  private final Map<ClusterId, Set<Safeguard>> checkedSafeguards = new ConcurrentHashMap<>();
 
   private final HostMonitor hosts;
   private final ServerInspector inspector;
@@ -210,6 +218,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         .keySet()
         .retainAll(clusters.stream().map(ReadinessMonitor::clusterId).collect(Collectors.toSet()));
     checkedProblems.keySet().retainAll(known.keySet());
+    checkedSafeguards.keySet().retainAll(known.keySet());
     checkedGaps.keySet().retainAll(known.keySet());
     checkedHosts.keySet().retainAll(known.keySet());
     hosts.startDue(clusters.stream().map(ClusterObserved::observations).toList());
@@ -245,6 +254,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
             .apply(clusterId(observed))
             .equals(checkedProblems.getOrDefault(clusterId(observed), List.of()))
         || !archiveGaps.apply(clusterId(observed)).equals(checkedGaps.get(clusterId(observed)))
+        || !safeguards.apply(clusterId(observed)).equals(checkedSafeguards.get(clusterId(observed)))
         || !hosts.facts(observed.observations()).equals(checkedHosts.get(clusterId(observed)))
         || !before.cluster().equals(observed.observations().cluster())
         || !ServerInspector.unavailableNodes(observed).containsAll(before.away())
@@ -342,6 +352,17 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   /** Sets the source of archive gaps, which must not block. */
   public void includeArchiveGaps(Function<ClusterId, List<ArchiveGap>> source) {
     archiveGaps = source;
+  }
+
+  /** Sets the source of each cluster's expected safeguards, which must not block. */
+  public void includeSafeguards(Function<ClusterId, Set<Safeguard>> source) {
+    safeguards = source;
+  }
+
+  @Override
+  public Optional<SettingComparison> settings(ClusterId cluster) {
+    return Optional.ofNullable(known.get(cluster))
+        .flatMap(it -> SettingComparator.compare(it.cluster(), it.acts().servers()));
   }
 
   /** Returns whether any node had WAL archiving configured at the last check. */
@@ -495,6 +516,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     checkedProblems.put(cluster.id(), problems);
     List<ArchiveGap> gaps = archiveGaps.apply(cluster.id());
     checkedGaps.put(cluster.id(), gaps);
+    Set<Safeguard> expected = safeguards.apply(cluster.id());
+    checkedSafeguards.put(cluster.id(), expected);
     HostFacts hostFacts = hosts.facts(observed.observations());
     checkedHosts.put(cluster.id(), hostFacts);
     Readiness readiness =
@@ -504,7 +527,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
                 .get()
                 .withClientProblems(problems)
                 .withHosts(hostFacts)
-                .withArchiveGaps(gaps),
+                .withArchiveGaps(gaps)
+                .withSafeguards(expected),
             ownership,
             time.now());
     Optional<Readiness> lastReadiness = latest(cluster.id());

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
+import org.failoverdashboard.core.archive.ArchiverState;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
@@ -33,6 +34,7 @@ import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
  * <p>Version-dependent columns are read through JSON, so they are null where they do not exist.
  */
 final class ReadinessQueries {
+
   private static final Map<Kind, String> QUERIES_BY_KIND = new EnumMap<>(Kind.class);
 
   static {
@@ -46,11 +48,13 @@ final class ReadinessQueries {
         Kind.SETTING,
         """
         select name,
-          case when name in ('restore_command', 'archive_command', 'archive_library')
+          case when name = 'archive_command' and setting ~ '%s' then 'false'
+            when name in ('restore_command', 'archive_command', 'archive_library')
             then (setting not in ('', '(disabled)'))::text else setting end, source
         from pg_settings where name in ('%s')
         """
-            .formatted(String.join("', '", ServerInspection.SETTINGS)));
+            .formatted(
+                ArchiverState.NO_OP_COMMAND_REGEX, String.join("', '", ServerInspection.SETTINGS)));
     QUERIES_BY_KIND.put(
         Kind.DATABASE,
         "select quote_ident(current_database()), pg_postmaster_start_time()::text, ''");
@@ -316,18 +320,20 @@ final class ReadinessQueries {
     if (isGranted(privileges, PrivilegeQueries.END_SUPERUSER_SESSIONS)) {
       collectFileFacts(connection, MISSING_PROGRAM_SQL, facts);
     }
+    // Since version 19, a logical slot raises the effective level above wal_level = replica.
     boolean logicalDecoding =
         facts.stream()
             .anyMatch(it ->
                 it.kind() == Kind.SETTING
-                    && it.name().equals("wal_level")
+                    && List.of("wal_level", "effective_wal_level").contains(it.name())
                     && it.value().equals("logical"));
     return new ServerInspection(
         node,
         null,
         privileges,
         facts,
-        logicalDecoding ? LogicalSlotSql.read(connection) : LogicalSlotState.NONE);
+        logicalDecoding ? LogicalSlotSql.read(connection) : LogicalSlotState.NONE,
+        ConfigurationQuery.read(connection, privileges, facts));
   }
 
   /**

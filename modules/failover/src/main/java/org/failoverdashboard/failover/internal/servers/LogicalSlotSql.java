@@ -32,7 +32,7 @@ public final class LogicalSlotSql {
           and source <> 'command line' and {privilege}
           and coalesce(current_setting('allow_alter_system', true), 'on')::bool)
       select pg_is_in_recovery() as in_recovery,
-        current_setting('wal_level') = 'logical' as wal_level_logical,
+        coalesce(current_setting('effective_wal_level', true), current_setting('wal_level')) = 'logical' as wal_level_logical,
         version >= 160000 as decodes_on_standby,
         current_setting('recovery_min_apply_delay') <> '0' as delayed,
         current_setting('hot_standby_feedback')::bool as sends_feedback,

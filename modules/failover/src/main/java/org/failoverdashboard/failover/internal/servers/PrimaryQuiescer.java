@@ -140,7 +140,8 @@ final class PrimaryQuiescer {
         then '{released}'
         when commits > 0
           and pg_wal_lsn_diff(pg_current_wal_insert_lsn(), '{end}') > 32
-            + commits * case current_setting('wal_level') when 'logical' then 48 else 40 end
+            + commits * case coalesce(current_setting('effective_wal_level', true), current_setting('wal_level'))
+              when 'logical' then 48 else 40 end
           and (not exists (select from pg_stat_activity where backend_type = 'autovacuum worker')
             or exists (select from pg_stat_activity
                        where (%s) and query ~* '(insert|update|delete|merge|copy|call|commit)'))

@@ -84,8 +84,7 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
             connections,
             this,
             observed -> FakeLeaderInstance.snapshot(observed, nanoTime()),
-            () ->
-                new DeploymentFacts(true, true, true, null, null, List.of(), List.of(), List.of()),
+            () -> new DeploymentFacts(true, true, true, null, null),
             new HostMonitor(new FakeHostScript(), Thread.ofVirtual().factory(), new SystemTime()),
             cluster -> OwnershipRecord.of(INSTALLATION_ID),
             ManagerClient.NONE,

@@ -71,7 +71,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
           this,
           this,
           observed -> FakeLeaderInstance.snapshot(observed, nanoTime()),
-          () -> new DeploymentFacts(true, true, true, null, null, List.of(), List.of(), List.of()),
+          () -> new DeploymentFacts(true, true, true, null, null),
           new HostMonitor(hostScript, FakeLeaderInstance::sameThreadRunner, this),
           cluster -> OwnershipRecord.of(new UUID(0, 9)),
           new DeclaredPatroni(),

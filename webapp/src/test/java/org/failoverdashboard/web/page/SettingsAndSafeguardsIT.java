@@ -1,0 +1,133 @@
+package org.failoverdashboard.web.page;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.sql.Connection;
+import java.util.Map;
+import java.util.Objects;
+import org.failoverdashboard.embedded.DashboardServer;
+import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.web.system.AdminRestClient;
+import org.failoverdashboard.web.system.CliExampleRunner;
+import org.failoverdashboard.web.system.RunningSystem;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Changes real servers, and follows the result to the page, the CLI and the alerts. */
+@Tag("forms")
+final class SettingsAndSafeguardsIT {
+  private final RunningSystem system = RunningSystem.get();
+  private final DashboardServer server = system.dashboard().program();
+  private final DashboardClient client = system.dashboard().client();
+  private final SqlClient control =
+      SqlClient.on(Objects.requireNonNull(server.database()), "failover");
+
+  @Test
+  void differencesAreShownWithoutSecrets() throws Exception {
+    system.awaitCondition(
+        "both standbys are compared", () -> readiness().at("/settings/compared").size() == 2);
+    assertThat(runCli("readiness orders")).contains("No differences.");
+    SqlClient standby = SqlClient.on(RunningSystem.standbyOf(system.orders()));
+    Map<String, String> changes =
+        Map.of(
+            "timezone",
+            "Asia/Tokyo",
+            "work_mem",
+            "9MB",
+            "archive_command",
+            "push s3cret",
+            "log_line_prefix",
+            "<b>%m</b>");
+    try (DashboardBrowser browser = new DashboardBrowser(system, BrowserProfile.LIGHT)) {
+      changes.forEach((name, value) ->
+          standby.execute(
+              "alter system set %s = '%s'".formatted(name, value), "select pg_reload_conf()"));
+      system.awaitCondition(
+          "all are listed", () -> readiness().at("/settings/differences").size() == changes.size());
+
+      assertThat(readiness().toString()).doesNotContain("s3cret");
+      assertThat(runCli("readiness orders"))
+          .contains("settings-differ on", "(hidden)")
+          .containsPattern("timezone .* Asia/Tokyo .* queries would behave");
+      browser.signIn("/clusters/orders").awaitLive();
+      browser.openTab("Readiness");
+      assertThat(browser.find("[data-parameter=timezone]")).containsText("Matters");
+      assertThat(browser.find("[data-parameter=log_line_prefix]")).containsText("<b>%m</b>");
+      browser.screenshot("setting-differences");
+    } finally {
+      changes
+          .keySet()
+          .forEach(
+              name -> standby.execute("alter system reset " + name, "select pg_reload_conf()"));
+      system.awaitCondition(
+          "none is left", () -> readiness().at("/settings/differences").isEmpty());
+    }
+  }
+
+  /** The row is all that remains of an archiving primary after a promotion and a restart. */
+  @Test
+  void stoppedArchivingAlertsUntilAccepted() throws Exception {
+    control.execute(
+        "insert into safeguard select id, 'ARCHIVING' from cluster where name = 'orders'");
+    try (DashboardBrowser browser = new DashboardBrowser(system, BrowserProfile.LIGHT)) {
+      browser.signIn("/clusters/orders").awaitLive();
+      system.awaitCondition("the alert opens", () -> isOpen("archiving-stopped"));
+      assertThat(browser.find("main")).containsText("archive_mode is off");
+      browser.screenshot("archiving-stopped");
+
+      browser.find("[data-do=accept-no-archiving]:visible").first().click();
+      browser.find("#accept-no-archiving-reason").fill("backups use snapshots");
+      browser.find("dialog[open] [type=submit]").click();
+
+      system.awaitCondition("the alert ends", () -> !isOpen("archiving-stopped"));
+      assertThat(runCli("accept-no-archiving orders --reason again")).contains("nothing to accept");
+    } finally {
+      control.execute("delete from safeguard where kind = 'ARCHIVING'");
+    }
+  }
+
+  @Test
+  void anotherManagerAlertsWhileItIsPresent() throws Exception {
+    system.awaitCondition(
+        "the protection is recorded",
+        () ->
+            control.number(
+                    "select count(*) from safeguard join cluster on id = cluster_id where name = 'orders'")
+                == 1);
+    try (Connection superuser =
+        RunningSystem.standbyOf(system.orders()).server().connect("postgres")) {
+      superuser.setClientInfo("ApplicationName", "Patroni");
+      system.awaitCondition(
+          "the alert opens",
+          () -> readiness().path("watched_only").asBoolean() && isOpen("protection-lost"));
+    }
+    system.awaitCondition(
+        "the alert ends",
+        () -> !readiness().path("watched_only").asBoolean() && !isOpen("protection-lost"));
+  }
+
+  private JsonNode readiness() {
+    return client.get("/api/v1/clusters/orders/readiness?now=true");
+  }
+
+  private boolean isOpen(String kind) {
+    return client.get("/api/v1/alerts").path("open").findValuesAsText("kind").contains(kind);
+  }
+
+  private String runCli(String command) throws Exception {
+    JsonNode key =
+        client
+            .send("POST", "/api/v1/keys", "{\"name\": \"settings\", \"grants\": [\"operator\"]}")
+            .body();
+    try {
+      return new CliExampleRunner(server.uri(), key.path("secret").asText())
+          .run("./failover " + command)
+          .output();
+    } finally {
+      new AdminRestClient(server).delete("/keys/" + key.at("/key/id").asText(), "1");
+    }
+  }
+}
