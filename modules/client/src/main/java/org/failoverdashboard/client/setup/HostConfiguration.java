@@ -44,17 +44,23 @@ record HostConfiguration(
     upstream.ifPresent(it -> changeUpstream(script, member, it));
     if (member.needsCopy()) {
       HostReport primary = cluster.primary().report();
-      script
+      withPrimarySettings(script, primary)
           .set(
               "NEW_STANDBY",
               member.report().server().map(ServerFacts::systemIdentifier).orElse("stopped"))
-          .set("PRIMARY_SETTINGS", String.join("\n", primary.values("copied_setting")))
           .set("PRIMARY_RULES", String.join("\n", primary.values("hba_rule")));
     }
     return script
         .set("HOST_SCRIPT", ShellScript.resource("failover-host.sh"))
         .set("REJOIN_SCRIPT", ShellScript.resource("rejoin.sh"))
         .render("configure.sh");
+  }
+
+  static ShellScript withPrimarySettings(ShellScript script, HostReport primary) {
+    return script
+        .set("PRIMARY_SETTINGS", sortedLines(primary.sharedSettings()))
+        .set("PRIMARY_PATHS", String.join("\n", primary.values("parameter_path")))
+        .set("PRIMARY_MEMORY", primary.value("memory_kilobytes"));
   }
 
   /**

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.ConnectionString;
+import org.failoverdashboard.core.api.SettingScope;
 import org.failoverdashboard.regions.api.postgres.ServerFacts;
 
 /** The output of inspect.sh for one host. It contains passwords, so it is never printed. */
@@ -86,5 +87,20 @@ final class HostReport {
             .map(PASSWORD_LINE_PATTERN::matcher)
             .filter(Matcher::matches)
             .map(line -> line.group(1).replaceAll("\\\\(.)", "$1")));
+  }
+
+  /**
+   * Returns the settings for a new standby, each as its name, a tab and its value. A managed
+   * setting is the user's own only if ALTER SYSTEM did not set it.
+   */
+  Stream<String> sharedSettings() {
+    return rows("parameter")
+        .filter(row ->
+            switch (SettingScope.of(row[0])) {
+              case CLUSTER -> true;
+              case MANAGED -> row[1].equals("f");
+              case NODE -> false;
+            })
+        .map(row -> row[0] + "\t" + row[2]);
   }
 }

@@ -277,10 +277,6 @@ public final class SetupPlanner {
         addJob(
             "Copy the primary's data to " + member.name(),
             () -> jobs.rebuild(cluster.name(), member.name()));
-        warnings.add(
-            "Settings for memory, archiving and extensions are not copied to "
-                + member.name()
-                + ". Compare its postgresql.conf with the primary's.");
       }
     }
     List<Member> pendingMembers =

@@ -5,6 +5,8 @@
 . server.sh
 # shellcheck source=modules/client/src/main/resources/org/failoverdashboard/client/setup/edit.sh
 . edit.sh
+# shellcheck source=modules/client/src/main/resources/org/failoverdashboard/client/setup/parameters.sh
+. parameters.sh
 
 # Setup's own roles come first, so that no reject line hides them. Existing roles come last, so that their rules stay.
 configure_hba() {
@@ -79,9 +81,7 @@ alter_system() {
 
 # A printed script may run again later, when the server has become a real node.
 prepare_new_standby() {
-  local lines=${PRIMARY_SETTINGS-}$'\nwal_log_hints = on'
-  [[ $(configured listen_addresses) != localhost && $(configured listen_addresses) != '*' ]] || lines+=$'\nlisten_addresses = \'*\''
-  [ ! -e "$config" ] || edit_file "$config" - '' settings end "$lines" "Use the primary's limits, and accept connections"
+  copy_parameters
   is_running && [ "$(sql <<<'SELECT system_identifier FROM pg_control_system()')" = "$NEW_STANDBY" ] || return 0
   change 'Stop the empty server' || return 0
   [ -z "$unit" ] || systemctl stop "$unit"

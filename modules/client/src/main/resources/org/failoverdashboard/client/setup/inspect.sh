@@ -2,6 +2,8 @@
 # Prints what `failover setup` needs to know about a host, as tab-separated lines. Changes nothing.
 # shellcheck source=modules/client/src/main/resources/org/failoverdashboard/client/setup/server.sh
 . server.sh
+# shellcheck source=modules/client/src/main/resources/org/failoverdashboard/client/setup/parameters.sh
+. parameters.sh
 
 inspect_running_server() {
   sql -v "user=${MONITORING_USER:?}" <<'SQL' || cannot_query
@@ -17,11 +19,13 @@ SELECT 'listen_addresses', current_setting('listen_addresses');
 SELECT 'rewindable', current_setting('wal_log_hints')::bool OR current_setting('data_checksums')::bool;
 SELECT 'hba_error', format('line %s: %s', line_number, error) FROM pg_hba_file_rules WHERE error IS NOT NULL;
 SELECT 'manager', application_name FROM pg_stat_activity WHERE application_name ~ '^(Patroni|repmgr|pgautofailover_standby)'
-   AND (application_name <> 'repmgr' OR backend_start < now() - interval '1 min');
-SELECT 'copied_setting', format('%s = %L', name, setting) FROM pg_settings
- WHERE name IN ('max_connections', 'max_worker_processes', 'max_wal_senders', 'max_prepared_transactions',
-                'max_locks_per_transaction', 'max_replication_slots', 'max_wal_size', 'wal_level', 'track_commit_timestamp');
+   AND (application_name <> 'repmgr' OR backend_start < now() - interval '1 min')
+   AND usesysid IN (SELECT oid FROM pg_roles WHERE rolsuper OR application_name !~ '^Patroni'
+                       AND (rolreplication OR has_function_privilege(oid, 'pg_promote(boolean, integer)', 'execute')))
+   AND NOT EXISTS (SELECT FROM pg_db_role_setting
+                    WHERE setdatabase = datid AND setrole = 0 AND 'application_name=' || application_name = ANY (setconfig));
 SQL
+  [ -e "$data/standby.signal" ] || inspect_parameters
 }
 
 # An interrupted base backup counts as empty. Objects that initdb creates have numbers below 16384.
