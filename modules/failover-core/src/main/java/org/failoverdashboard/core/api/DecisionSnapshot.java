@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.failoverdashboard.core.domain.CaughtUpStandbys;
 import org.failoverdashboard.core.domain.DecisionFacts;
 import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
@@ -23,15 +24,39 @@ import org.jspecify.annotations.Nullable;
  *
  * @param votes the recent votes of all instances, including this one
  * @param nowNanos this instance's monotonic clock, from which the observations' ages are computed
+ * @param drawbacks from the latest readiness checks, most harmful first
+ * @param caughtUp in a prediction, the standbys that would hold the same data; otherwise empty
  */
 public record DecisionSnapshot(
     ClusterObservations observations,
     Diagnosis diagnosis,
     List<InstanceVote> votes,
     DecisionContext circumstances,
-    long nowNanos) {
+    long nowNanos,
+    List<Drawback> drawbacks,
+    List<NodeId> caughtUp) {
   public DecisionSnapshot {
     votes = List.copyOf(votes);
+    drawbacks = List.copyOf(drawbacks);
+    caughtUp = List.copyOf(caughtUp);
+  }
+
+  /** Creates a snapshot of the actual state, without readiness findings. */
+  public DecisionSnapshot(
+      ClusterObservations observations,
+      Diagnosis diagnosis,
+      List<InstanceVote> votes,
+      DecisionContext circumstances,
+      long nowNanos) {
+    this(observations, diagnosis, votes, circumstances, nowNanos, List.of(), List.of());
+  }
+
+  /** Returns a copy in which these findings rank the standbys with the same data. */
+public DecisionSnapshot rankedBy(Readiness readiness) { return withDrawbacks(Drawback.of(readiness, this)); }
+
+public DecisionSnapshot withDrawbacks(List<Drawback> current) {
+    return new DecisionSnapshot(
+        observations, diagnosis, votes, circumstances, nowNanos, current, caughtUp);
   }
 
   public Cluster cluster() {
@@ -91,12 +116,18 @@ public record DecisionSnapshot(
   /** Returns a copy in which the given time has passed. */
   public DecisionSnapshot after(Duration time) {
     return new DecisionSnapshot(
-        observations, diagnosis, votes, circumstances.after(time), nowNanos + time.toNanos());
+        observations,
+        diagnosis,
+        votes,
+        circumstances.after(time),
+        nowNanos + time.toNanos(),
+        drawbacks,
+        caughtUp);
   }
 
   /** Returns a copy in which the primary has just failed and all instances agree. */
   public DecisionSnapshot ifPrimaryDied() {
-    return withDeadPrimary("assuming that the primary fails now");
+    return withDeadPrimary(observations, "assuming that the primary fails now");
   }
 
   /**
@@ -104,7 +135,7 @@ public record DecisionSnapshot(
    */
   public DecisionSnapshot ifHostLost() {
     return withoutNodes(node -> node.node().id().equals(observations.cluster().primary()))
-        .withDeadPrimary("assuming that the primary's host fails now");
+        .withDeadPrimary(observations, "assuming that the primary's host fails now");
   }
 
   /** Returns a copy in which every node of a region has just failed and all instances agree. */
@@ -112,7 +143,8 @@ public record DecisionSnapshot(
     Predicate<NodeObservations> inRegion = node -> node.node().region().equals(region);
     DecisionSnapshot remainingSnapshot = withoutNodes(inRegion);
     if (observations.primary().filter(inRegion).isPresent()) {
-      return remainingSnapshot.withDeadPrimary("assuming that region " + region + " fails now");
+      return remainingSnapshot.withDeadPrimary(
+          observations, "assuming that region " + region + " fails now");
     }
     return observations.nodes().stream().anyMatch(inRegion)
         ? remainingSnapshot.withStandbysLost(region)
@@ -126,11 +158,13 @@ public record DecisionSnapshot(
 
   /** Returns a copy with other observations. The diagnosis is not updated. */
   public DecisionSnapshot with(ClusterObservations newObservations) {
-    return new DecisionSnapshot(newObservations, diagnosis, votes, circumstances, nowNanos);
+    return new DecisionSnapshot(
+        newObservations, diagnosis, votes, circumstances, nowNanos, drawbacks, caughtUp);
   }
 
   private DecisionSnapshot withContext(DecisionContext context) {
-    return new DecisionSnapshot(observations, diagnosis, votes, context, nowNanos);
+    return new DecisionSnapshot(
+        observations, diagnosis, votes, context, nowNanos, drawbacks, caughtUp);
   }
 
   private DecisionSnapshot withoutNodes(Predicate<NodeObservations> isLost) {
@@ -143,7 +177,7 @@ public record DecisionSnapshot(
     return with(remainingObservations);
   }
 
-  private DecisionSnapshot withDeadPrimary(String evidence) {
+  private DecisionSnapshot withDeadPrimary(ClusterObservations beforeFailure, String evidence) {
     Diagnosis deadDiagnosis =
         new Diagnosis(
             Diagnosis.Kind.PRIMARY_DEAD,
@@ -154,7 +188,13 @@ public record DecisionSnapshot(
             .map(vote -> new InstanceVote(vote.observer(), Diagnosis.Kind.PRIMARY_DEAD))
             .toList();
     return new DecisionSnapshot(
-        observations, deadDiagnosis, agreeingVotes, circumstances, nowNanos);
+        observations,
+        deadDiagnosis,
+        agreeingVotes,
+        circumstances,
+        nowNanos,
+        drawbacks,
+        CaughtUpStandbys.of(beforeFailure));
   }
 
   /**
@@ -178,7 +218,8 @@ public record DecisionSnapshot(
                         Diagnosis.Kind.DEGRADED,
                         primary,
                         "the primary would keep running without its standbys in " + region));
-        yield new DecisionSnapshot(observations, newDiagnosis, votes, circumstances, nowNanos);
+        yield new DecisionSnapshot(
+            observations, newDiagnosis, votes, circumstances, nowNanos, drawbacks, caughtUp);
       }
       case COMMITS_STALLED,
           WRITES_STALLED,

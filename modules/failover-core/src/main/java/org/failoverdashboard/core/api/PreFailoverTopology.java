@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param mayLive true unless the primary is proven to have stopped; clients may still be writing to
  *     it
  * @param order the manual failover request; null for an automatic failover
+ * @param drawbacks most harmful first; not stored, because they only break ties
  */
 public record PreFailoverTopology(
     Cluster cluster,
@@ -31,7 +32,20 @@ public record PreFailoverTopology(
     int timeline,
     SynchronousCommitConfig waited,
     boolean mayLive,
-    @Nullable ManualFailoverRequest order) {
+    @Nullable ManualFailoverRequest order,
+    List<Drawback> drawbacks) {
+  /** Creates a topology without drawbacks. */
+  public PreFailoverTopology(
+      Cluster cluster,
+      NodeId oldPrimary,
+      String database,
+      Lsn position,
+      int timeline,
+      SynchronousCommitConfig waited,
+      boolean mayLive,
+      @Nullable ManualFailoverRequest order) {
+    this(cluster, oldPrimary, database, position, timeline, waited, mayLive, order, List.of());
+  }
 
   /** Creates a topology whose system identifier is unknown. */
   public PreFailoverTopology(
@@ -65,7 +79,8 @@ public record PreFailoverTopology(
         timeline,
         waited,
         mayLive,
-        order);
+        order,
+        drawbacks);
   }
 
   /** Returns a copy in which exactly the given regions are closed. */
@@ -78,13 +93,14 @@ public record PreFailoverTopology(
         timeline,
         waited,
         mayLive,
-        order);
+        order,
+        drawbacks);
   }
 
   /** Returns a copy with a new value of {@link #mayLive}. */
   public PreFailoverTopology withMayLive(boolean mayBeAlive) {
     return new PreFailoverTopology(
-        cluster, oldPrimary, database, position, timeline, waited, mayBeAlive, order);
+        cluster, oldPrimary, database, position, timeline, waited, mayBeAlive, order, drawbacks);
   }
 
   /** Returns the former primary, unless it is unknown or in maintenance. */
@@ -100,5 +116,10 @@ public record PreFailoverTopology(
   /** Whether a manual request overrides the given guard or rule. */
   public boolean isOverridden(String id) {
     return ManualFailoverRequest.isOverridden(order, id);
+  }
+
+  public PreFailoverTopology withDrawbacks(List<Drawback> current) {
+    return new PreFailoverTopology(
+        cluster, oldPrimary, database, position, timeline, waited, mayLive, order, current);
   }
 }

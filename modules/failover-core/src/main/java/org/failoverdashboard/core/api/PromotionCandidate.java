@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param synchronous whether it counts toward the primary's synchronous commits
  * @param blockedBy why it must not be promoted; null if it is eligible
  * @param heldUpBy a clause that says what would delay its promotion; null if nothing is known
+ * @param drawback its most harmful readiness finding; null if it has none
  */
 public record PromotionCandidate(
     Node node,
@@ -18,13 +19,20 @@ public record PromotionCandidate(
     int timeline,
     boolean synchronous,
     @Nullable String blockedBy,
-    @Nullable String heldUpBy) {
+    @Nullable String heldUpBy,
+    @Nullable Drawback drawback) {
+  /** Returns 0 without a drawback, and a higher number for a more harmful one. */
+  public int harmRank() {
+    return drawback == null ? 0 : drawback.harm().ordinal() + 1;
+  }
+
   public boolean eligible() {
     return blockedBy == null;
   }
 
   /** Returns a copy that is ineligible for the given reason, or eligible if the reason is null. */
   public PromotionCandidate withBlocker(@Nullable String reason) {
-    return new PromotionCandidate(node, position, timeline, synchronous, reason, heldUpBy);
+    return new PromotionCandidate(
+        node, position, timeline, synchronous, reason, heldUpBy, drawback);
   }
 }

@@ -85,4 +85,9 @@ public record StandbyPosition(
   public StandbyPosition onTimeline(int other) {
     return new StandbyPosition(node, position, other, replayPaused, extent, heldUpBy, receivesFrom);
   }
+
+  /** Returns a copy at the given position. */
+  public StandbyPosition at(Lsn other) {
+    return new StandbyPosition(node, other, timeline, replayPaused, extent, heldUpBy, receivesFrom);
+  }
 }

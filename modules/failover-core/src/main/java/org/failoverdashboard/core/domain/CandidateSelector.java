@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.PromotionCandidate;
@@ -28,7 +29,7 @@ public final class CandidateSelector {
 
   /**
    * Returns all standbys, eligible ones first. They are ranked by WAL position, absence of recovery
-   * delays, synchronous status and {@link #preferenceOrder}.
+   * delays, readiness findings, synchronous status and {@link #preferenceOrder}.
    *
    * @param positions the known positions; a standby without one is ineligible
    */
@@ -94,7 +95,11 @@ public final class CandidateSelector {
         standbyPosition == null ? 0 : standbyPosition.timeline(),
         synchronous.isSynchronous(node),
         ineligibilityReason(preFailoverTopology, node, standbyPosition),
-        standbyPosition == null ? null : standbyPosition.heldUpBy());
+        standbyPosition == null ? null : standbyPosition.heldUpBy(),
+        preFailoverTopology.drawbacks().stream()
+            .filter(it -> it.node().equals(node.name()))
+            .findFirst()
+            .orElse(null));
   }
 
   private static @Nullable String ineligibilityReason(
@@ -179,6 +184,7 @@ public final class CandidateSelector {
     return Comparator.comparing(PromotionCandidate::eligible)
         .thenComparing(PromotionCandidate::position)
         .thenComparing(candidate -> candidate.heldUpBy() == null)
+        .thenComparingInt(candidate -> -candidate.harmRank())
         .thenComparing(PromotionCandidate::synchronous)
         .reversed()
         .thenComparing(preferenceOrder(policy))
@@ -222,6 +228,10 @@ public final class CandidateSelector {
     }
     if (runnerUp.heldUpBy() != null && bestCandidate.heldUpBy() == null) {
       return "%s would be kept in recovery: %s.".formatted(runnerUpName, runnerUp.heldUpBy());
+    }
+    Drawback drawback = runnerUp.drawback();
+    if (drawback != null && runnerUp.harmRank() > bestCandidate.harmRank()) {
+      return "%s has the readiness finding %s.".formatted(runnerUpName, drawback.check());
     }
     if (bestCandidate.synchronous() != runnerUp.synchronous()) {
       return "It is synchronous, and %s is not.".formatted(runnerUpName);

@@ -74,8 +74,12 @@ public record DecisionFacts(
             .findFirst()
             .map(best -> DataLossEstimator.of(preFailoverTopology, positions, best))
             .orElse(null);
-    return new DecisionFacts(
-        snapshot, preFailoverTopology, candidates, loss, guards, writableNodes);
+    List<PromotionCandidate> ranked =
+        snapshot.caughtUp().size() < 2
+            ? candidates
+            : CandidateSelector.of(
+                preFailoverTopology, CaughtUpStandbys.level(positions, snapshot.caughtUp()));
+    return new DecisionFacts(snapshot, preFailoverTopology, ranked, loss, guards, writableNodes);
   }
 
   /**
@@ -89,7 +93,8 @@ public record DecisionFacts(
                 .lastKnown()
                 .filter(state -> !state.inRecovery())
                 .map(state -> observedTopology(snapshot, primary.node().id(), state))
-                .orElseGet(() -> topologyForUnseenPrimary(snapshot, primary.node().id())));
+                .orElseGet(() -> topologyForUnseenPrimary(snapshot, primary.node().id()))
+                .withDrawbacks(snapshot.drawbacks()));
   }
 
   private static PreFailoverTopology observedTopology(

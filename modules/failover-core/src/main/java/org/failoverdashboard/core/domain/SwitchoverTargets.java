@@ -8,6 +8,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Readiness;
@@ -59,7 +60,7 @@ public final class SwitchoverTargets {
       Readiness readiness,
       boolean primaryRejoins) {
     Policy policy = snapshot.cluster().policy();
-    return DecisionFacts.of(snapshot).candidates().stream()
+    return DecisionFacts.of(snapshot.rankedBy(readiness)).candidates().stream()
         .map(candidate -> applyClosedRegionRule(candidate, requestedTarget))
         .map(candidate -> applyBlockerChecks(snapshot, candidate, primaryRejoins))
         .map(candidate ->
@@ -188,6 +189,7 @@ public final class SwitchoverTargets {
   private static Comparator<PromotionCandidate> preferenceOrder(Policy policy) {
     return Comparator.comparing(PromotionCandidate::eligible)
         .thenComparing(candidate -> candidate.heldUpBy() == null)
+        .thenComparingInt(candidate -> -candidate.harmRank())
         .thenComparing(PromotionCandidate::synchronous)
         .reversed()
         .thenComparing(candidate -> regionRank(policy, candidate.node()))

@@ -1,5 +1,7 @@
 package org.failoverdashboard.core.domain;
 
+import java.util.stream.Stream;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -147,4 +149,9 @@ public final class SynchronousQuorumCheck {
             "would wait for %d synchronous standbys and have %d"
                 .formatted(synchronous.needed(), availableCount));
   }
+
+/** Returns the standbys whose commits would block after their promotion, although all others follow. */
+public static Stream<Node> standbysThatWouldWait(DecisionSnapshot snapshot) {
+List<Node> standbys = respondingStandbys(snapshot.observations());
+return standbys.stream().filter(it -> whyPromotedWaits(snapshot, it.id(), standbys).isPresent()); }
 }

@@ -1,7 +1,9 @@
 package org.failoverdashboard.core.plan;
 
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -49,5 +51,10 @@ public record FailoverClaim(
    */
   public FailoverClaim withPrimaryMayLive(boolean mayBeAlive) {
     return new FailoverClaim(id, incident, term, electorate.withMayLive(mayBeAlive), token, target);
+  }
+
+  public FailoverClaim withDrawbacks(List<Drawback> drawbacks) {
+    return new FailoverClaim(
+        id, incident, term, electorate.withDrawbacks(drawbacks), token, target);
   }
 }

@@ -50,7 +50,7 @@ final class HbaRules {
   }
 
   /**
-   * Finds candidates that would reject current clients. The finding is cluster-wide if the first
+   * Finds candidates that would reject current clients. The finding is cluster-wide if every
    * candidate rejects all of them.
    */
   static Stream<Hit> findRejectedClients(ReadinessContext context) {
@@ -60,28 +60,27 @@ final class HbaRules {
             .map(Fact::name)
             .filter(from -> !CidrRange.isLoopback(from))
             .toList();
+    boolean allRejected =
+        context
+            .promotionAllowedStandbys()
+            .allMatch(standby -> rejectedClients(standby, clientAddresses).equals(clientAddresses));
     return context
         .promotionAllowedStandbys()
         .flatMap(standby -> {
-          List<Fact> rules = standby.all(Kind.CLIENT_RULE).toList();
-          List<String> rejectedClients =
-              clientAddresses.stream()
-                  .filter(from -> !rules.isEmpty() && !acceptsAddress(rules, from))
-                  .toList();
-          boolean isBestCandidate =
-              context
-                  .lost()
-                  .bestCandidate()
-                  .filter(it -> it.node().equals(standby.node()))
-                  .isPresent();
+          List<String> rejectedClients = rejectedClients(standby, clientAddresses);
           Optional<Node> affectedNode =
-              isBestCandidate && rejectedClients.size() == clientAddresses.size()
-                  ? Optional.empty()
-                  : Optional.of(standby.node());
+              allRejected ? Optional.empty() : Optional.of(standby.node());
           return rejectedClients.isEmpty()
               ? Stream.empty()
               : Stream.of(new Hit(affectedNode, standby.node().name(), summarize(rejectedClients)));
         });
+  }
+
+  private static List<String> rejectedClients(ServerInspection standby, List<String> addresses) {
+    List<Fact> rules = standby.all(Kind.CLIENT_RULE).toList();
+    return addresses.stream()
+        .filter(from -> !rules.isEmpty() && !acceptsAddress(rules, from))
+        .toList();
   }
 
   private static String summarize(List<String> items) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
 
@@ -62,6 +63,19 @@ public final class ReadinessTable {
    * @param checkedAt wall-clock time of the inspection
    */
   public static Readiness of(
+      DecisionSnapshot snapshot,
+      DeploymentFacts deploymentFacts,
+      OwnershipResolver ownership,
+      Instant checkedAt) {
+    Readiness readiness = evaluate(snapshot, deploymentFacts, ownership, checkedAt);
+    List<Drawback> drawbacks = Drawback.of(readiness, snapshot);
+    // Some findings name the first candidate, and new drawbacks can change which standby that is.
+    return drawbacks.equals(snapshot.drawbacks())
+        ? readiness
+        : evaluate(snapshot.withDrawbacks(drawbacks), deploymentFacts, ownership, checkedAt);
+  }
+
+  private static Readiness evaluate(
       DecisionSnapshot snapshot,
       DeploymentFacts deploymentFacts,
       OwnershipResolver ownership,

@@ -567,7 +567,8 @@ public final class SupervisedCluster {
   private FailoverClaim withExclusions(FailoverClaim claim) {
     return claim
         .withMaintenance(snapshotFactory.beingReplaced(cluster))
-        .withClosedRegions(snapshotFactory.closed());
+        .withClosedRegions(snapshotFactory.closed())
+        .withDrawbacks(snapshotFactory.drawbacks(cluster));
   }
 
   /** Handles a completed, abandoned or suspended failover. */

@@ -33,12 +33,15 @@ class HbaRulesTest {
 
   /** Those on the primary's own host would not come from there. */
   @Test
-  void candidateRejectingAllRemoteClientsIsClusterWideFinding() {
+  void rejectedClientsAreClusterWideFindingOnlyIfNoCandidateAdmitsThem() {
     servers
         .addFact("alpha", Kind.CLIENT, "10.0.1.1", "", "")
         .addFact("alpha", Kind.CLIENT, "127.0.0.1", "", "")
         .addFact("beta", Kind.CLIENT_RULE, "all", "", "");
 
+    assertThat(servers.findings()).containsExactly("clients-refused beta");
+
+    servers.addFact("gamma", Kind.CLIENT_RULE, "all", "", "");
     assertThat(servers.findings()).containsExactly("clients-refused");
   }
 

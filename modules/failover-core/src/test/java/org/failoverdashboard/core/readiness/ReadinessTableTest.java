@@ -356,7 +356,7 @@ class ReadinessTableTest {
             it ->
                 it.addFact("alpha", Kind.CLIENT, "10.0.1.3", "", "")
                     .addFact("beta", Kind.CLIENT_RULE, "127.0.0.1", "255.255.255.255", "md5"),
-            "clients-refused"),
+            "clients-refused beta"),
         new Case(
             it ->
                 it.addFact("alpha", Kind.CLIENT, "10.0.1.3", "", "")
@@ -448,8 +448,7 @@ class ReadinessTableTest {
             it ->
                 withStandbyAddresses(it, "10.0.1.3")
                     .addFact("beta", Kind.REPLICATION_RULE, "10.0.0.0", "255.255.255.0", "md5"),
-            "standby-refused beta",
-            "commits-would-wait"),
+            "standby-refused beta"),
         new Case(
             it -> it.set("beta", "recovery_target_timeline", "current"), "timeline-fixed beta"),
         new Case(

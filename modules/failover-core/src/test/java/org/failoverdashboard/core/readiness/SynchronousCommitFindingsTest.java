@@ -209,7 +209,7 @@ class SynchronousCommitFindingsTest {
   void unlistedStandbyIsNotCountedAsSynchronousAfterFailover() {
     Answers servers =
         new Answers(TestCluster.healthy())
-            .set("beta", STANDBY_NAMES_SETTING, "ANY 1 (alpha, beta)");
+            .set("beta", STANDBY_NAMES_SETTING, "ANY 1 (alpha, beta)").set("gamma", STANDBY_NAMES_SETTING, "ANY 1 (alpha, gamma)");
 
     assertThat(servers.findings()).contains("commits-would-wait");
   }

@@ -250,6 +250,7 @@ final class FailoverBeans {
             changes::fire,
             threads,
             time);
+    snapshots.useReadiness(readiness::cached);
     readiness.includeArchiveGaps(archiveGaps::gaps);
     readiness.includeSafeguards(cluster -> safeguards.get().expected(cluster));
     readiness.includeSlotNames(() -> slots.get().slotNames());

@@ -18,9 +18,11 @@ import org.failoverdashboard.common.time.Backoff;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.HookStatus;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.MassFailure;
+import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.PromotedNodeDiagnoser;
 import org.failoverdashboard.core.supervise.fleet.FleetViewCache.CachedFleetView;
@@ -63,6 +65,7 @@ public final class SnapshotFactory {
   private final Map<NodeId, Long> rejoinStartNanos = new ConcurrentHashMap<>();
 
   private volatile Function<Cluster, @Nullable HookStatus> hookStatus = _ -> null;
+  private volatile Function<ClusterId, Readiness> readiness = _ -> Readiness.NO_FINDINGS;
   private volatile Set<String> closedRegions = Set.of();
   private volatile List<KnownInstance> instances = List.of();
 
@@ -86,6 +89,15 @@ public final class SnapshotFactory {
   /** Sets the source of each cluster's hook status. It must not perform I/O. */
   public void useHookStatus(Function<Cluster, @Nullable HookStatus> source) {
     hookStatus = source;
+  }
+
+  /** Sets the source of the findings that rank standbys with the same data. */
+  public void useReadiness(Function<ClusterId, Readiness> source) {
+    readiness = source;
+  }
+
+  public List<Drawback> drawbacks(ClusterId cluster) {
+    return monitoring.cluster(cluster).map(it -> forPrediction(it).drawbacks()).orElse(List.of());
   }
 
   /** Notes a failed fencing attempt, so that other decisions proceed until the retry. */
@@ -353,7 +365,8 @@ public final class SnapshotFactory {
     DecisionContext decisionContext = createContext(observed, fleet);
     return new DecisionSnapshot(
             observed.observations(), observed.diagnosis(), votes, decisionContext, time.nanoTime())
-        .withClosedRegions(closedRegions);
+        .withClosedRegions(closedRegions)
+        .rankedBy(readiness.apply(observed.observations().cluster().id()));
   }
 
   /** Returns whether another instance is waiting for this instance's vote. */

@@ -141,7 +141,8 @@ public final class DecisionReplayer {
                     : vote)
             .toList();
     return new DecisionSnapshot(
-        observations, diagnosis, votes, snapshot.circumstances(), snapshot.nowNanos());
+            observations, diagnosis, votes, snapshot.circumstances(), snapshot.nowNanos())
+        .withDrawbacks(snapshot.drawbacks());
   }
 
   /** Whether nothing differs that a diagnosis depends on. */

@@ -1,0 +1,116 @@
+package org.failoverdashboard.core.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.List;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.Drawback;
+import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.PromotionCandidate;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.SnapshotPayload;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DrawbackRankingTest {
+  private static Readiness findings(String betaCheck, String gammaCheck) {
+    return new Readiness(
+        Instant.EPOCH,
+        0,
+        "alpha",
+        false,
+        List.of(
+            new Finding(
+                betaCheck, Finding.Severity.WORTH_KNOWING, "beta", "beta has a fault.", "", null),
+            new Finding(
+                gammaCheck,
+                Finding.Severity.WORTH_KNOWING,
+                "gamma",
+                "gamma has a fault.",
+                "",
+                null)));
+  }
+
+  private static String first(List<PromotionCandidate> candidates) {
+    return candidates.getFirst().node().name();
+  }
+
+  private static String promoted(Readiness readiness, long betaPosition, long gammaPosition) {
+    TestCluster cluster = TestCluster.deadPrimary().priority("beta", 9);
+    return first(
+        CandidateSelector.of(
+            cluster.topology().withDrawbacks(Drawback.of(readiness, cluster.snapshot())),
+            List.of(
+                cluster.standbyPosition("beta", betaPosition),
+                cluster.standbyPosition("gamma", gammaPosition))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "load-balancer-incomplete, host-space, gamma",
+    "settings-differ, host-space, gamma",
+    "load-balancer-incomplete, settings-differ, gamma",
+    "settings-differ, load-balancer-incomplete, beta",
+    "settings-differ, settings-differ, beta",
+    "host-space, xmin-slot, beta"
+  })
+  void predictionSwitchoverAndFailoverChooseTheLeastHarm(
+      String betaCheck, String gammaCheck, String expected) {
+    Readiness readiness = findings(betaCheck, gammaCheck);
+    DecisionSnapshot snapshot = TestCluster.healthy().priority("beta", 9).snapshot();
+
+    assertThat(first(ReadinessRules.predict(snapshot.ifPrimaryDied(), readiness).candidates()))
+        .isEqualTo(expected);
+    assertThat(first(SwitchoverTargets.rankStandbys(snapshot, null, readiness)))
+        .isEqualTo(expected);
+    assertThat(promoted(readiness, 1_000, 1_000)).isEqualTo(expected);
+  }
+
+  @Test
+  void moreDataRanksBeforeAnyDrawback() {
+    assertThat(promoted(findings("load-balancer-incomplete", "host-space"), 1_001, 1_000))
+        .isEqualTo("beta");
+  }
+
+  @Test
+  void replayedDecisionExplainsTheSameChoice() {
+    DecisionSnapshot snapshot =
+        TestCluster.healthy()
+            .snapshot()
+            .ifPrimaryDied()
+            .rankedBy(findings("settings-differ", "host-space"));
+
+    Decision replayed = SnapshotPayload.read(SnapshotPayload.of(snapshot)).decide();
+
+    assertThat(CandidateSelector.whyFirst(replayed.candidates(), snapshot.cluster().policy()))
+        .isEqualTo("beta has the readiness finding settings-differ.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5100, beta", "4000, gamma"})
+  void predictionsIgnoreTheProbeOrderButNotLag(long betaPosition, String expected) {
+    DecisionSnapshot snapshot =
+        TestCluster.healthy()
+            .writes("alpha", 5_000)
+            .streams("beta", betaPosition)
+            .streams("gamma", 5_200)
+            .snapshot();
+
+    assertThat(
+            List.of(
+                snapshot.ifPrimaryDied(),
+                snapshot.ifHostLost(),
+                snapshot.ifRegionLost("region-alpha")))
+        .extracting(it -> first(it.decide().candidates()))
+        .containsOnly(expected);
+  }
+
+@Test void lesserFaultIsPreferredToBlockedCommits() {
+DecisionSnapshot snapshot = new TestCluster().standbyNames("ANY 1 (alpha, gamma)").writes("alpha", 1_000).streams("beta", 1_000).streams("gamma", 1_000).snapshot();
+
+assertThat(first(snapshot.ifPrimaryDied().rankedBy(findings("settings-differ", "host-space")).decide().candidates())).isEqualTo("beta"); }
+}
