@@ -20,6 +20,11 @@
       <artifactId>failover-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.failoverdashboard</groupId>
+      <artifactId>jdbc</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>dnsjava</groupId>
       <artifactId>dnsjava</artifactId>
     </dependency>

@@ -74,7 +74,10 @@ install_prerequisites() {
       need_browser
       need "$purpose" openssh-client ssh-keygen
       ;;
-    instances) need_browser ;;
+    instances)
+      need_browser
+      need "$purpose" haproxy /usr/sbin/haproxy
+      ;;
     monitoring) need_postgres "$purpose" ;;
     identity)
       need_browser

@@ -11,6 +11,8 @@ import { clusterLook, diagnosisLook, nodeLook } from "./words.js";
 /** Findings that need an operator even while a failover would work, with their headings. */
 const URGENT = {
   "protection-lost": "Protection lost",
+  "primary-unrouted": "Clients cannot write",
+  "client-address-misrouted": "Clients misrouted",
   "rejoin-failed": "Rejoin failed",
   "standby-diverged": "Standby diverged",
   "wal-gone": "Standby lacks WAL",
@@ -24,6 +26,7 @@ const URGENT = {
   "replication-login": "Login failed",
   "rewind-login": "Login failed",
   "load-balancer-incomplete": "Load balancer incomplete",
+  "load-balancer-outdated": "Load balancer outdated",
 };
 /** Findings that also need an operator, but can wait until the cluster is protected again. */
 const IMPORTANT = {
@@ -118,10 +121,10 @@ function outage(cluster, item) {
 }
 
 function fromFinding(finding, word) {
-  const { check, node, consequence, remedy, statement } = finding;
+  const { check, node, severity, consequence, remedy, statement } = finding;
   return {
     key: `${check} ${node}`,
-    look: { word, icon: "warning", tone: "warning" },
+    look: { word, icon: "warning", tone: severity === "HOLDS_WRITES_UP" ? "failed" : "warning" },
     cause: node && !consequence.includes(node) ? `${node}: ${consequence}` : consequence,
     advice: remedy,
     statement,

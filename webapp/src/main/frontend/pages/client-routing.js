@@ -1,4 +1,4 @@
-// The PgBouncer and DNS forms, with the live state of what they declare.
+// The client routing forms, with the live state of what they declare.
 
 import { start } from "../frame/frame.js";
 import { h, place } from "../lib/dom.js";

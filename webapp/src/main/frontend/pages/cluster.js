@@ -13,7 +13,7 @@ import { clusterLook, PAUSED } from "../lib/words.js";
 import { startAlerts } from "../parts/alerts.js";
 import { Appointments } from "../parts/appointments.js";
 import { banners, elsewhere, incidentLine } from "../parts/banners.js";
-import { clients } from "../parts/clients.js";
+import { clients, hasRoutes } from "../parts/clients.js";
 import { clusterActions, nodeActions, startDialogs } from "../parts/cluster-actions.js";
 import { coverage } from "../parts/coverage.js";
 import { feed } from "../parts/feed.js";
@@ -85,7 +85,7 @@ const TABS = {
   },
 
   clients: () => ({ definition }) => {
-    place("no-client-paths").hidden = !definition || Boolean(definition.poolers || definition.dns);
+    place("no-client-paths").hidden = !definition || hasRoutes(definition);
   },
 
   history() {

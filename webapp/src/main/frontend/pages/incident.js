@@ -92,6 +92,7 @@ const near = ({ at, incident: of }, { started_at: from, ended_at: to }) =>
 const phase = (incident, name) => incident.phases.find((each) => each.phase === name)?.elapsed_ms ?? null;
 
 const figures = (incident, lasting) => [
+  incident.client_outage_ms > 0 && figure("Client outage", "Time until the client address led to a writable primary", millis(incident.client_outage_ms)),
   figure("RTO", "Time from detection to the first successful write", millis(incident.rto_ms)),
   figure("RPO", "WAL that the new primary may lack", rpo(incident)),
   figure("Confirmed after", "Time from detection until the failure was confirmed", millis(phase(incident, "CONFIRMED"))),

@@ -107,6 +107,7 @@ export const figures = (incident) =>
   h(
     "dl",
     { class: "figures" },
+    incident.client_outage_ms > 0 && figure("Client outage", "Time until the client address led to a writable primary", millis(incident.client_outage_ms)),
     figure("RTO", "Time from detection to the first successful write", millis(incident.rto_ms)),
     figure("RPO", "WAL that the new primary may lack", rpo(incident)),
   );

@@ -1,4 +1,4 @@
-// A cluster's poolers and DNS names in the topology, and the Connect panel.
+// A cluster's client address, poolers and DNS names in the topology, and the Connect panel.
 
 import { h, show } from "../lib/dom.js";
 import { badge } from "../lib/icons.js";
@@ -10,7 +10,9 @@ const ROUTING = { word: "Routing", icon: "healthy", tone: "good" };
 const ATTENTION = { word: "Needs attention", icon: "warning", tone: "warning" };
 const CHECKING = { word: "Checking", icon: "empty", tone: "idle" };
 
-/** Returns a function to call with each new cluster definition. Only clusters with poolers or DNS names are polled. */
+export const hasRoutes = (definition) => Boolean(definition.clients?.address || definition.poolers || definition.dns);
+
+/** Returns a function to call with each new cluster definition. Only clusters with routes are polled. */
 export function clients(cluster, paths, panel) {
   let timer;
   let polled = false;
@@ -19,12 +21,12 @@ export function clients(cluster, paths, panel) {
     if (polled) timer = setTimeout(() => (document.hidden || document.body.classList.contains("frozen") ? again() : load()), POLL_MS);
   };
   const load = () =>
-    ask(`/clusters/${encodeURIComponent(cluster)}/clients`).then(({ poolers, dns, settings }) => {
-      show(paths, polled && poolers.map(pooler), polled && dns.map(name));
-      if (panel) show(panel, settings.map(setting));
+    ask(`/clusters/${encodeURIComponent(cluster)}/clients`).then(({ address, poolers, dns, settings, haproxy_port: port, haproxy_read_port: readPort }) => {
+      show(paths, polled && address && endpoint(address), polled && poolers.map(pooler), polled && dns.map(name));
+      if (panel) show(panel, port && h("p", { "data-key": "ports" }, `HAProxy ports: ${port} for writes, ${readPort} for reads.`), settings.map(setting));
     }, ({ message }) => show(polled || !panel ? paths : panel, h("p", { class: "quiet" }, message))).finally(again);
   return (declared) => {
-    polled = Boolean(declared.poolers || declared.dns);
+    polled = hasRoutes(declared);
     if (polled || panel) load();
     else show(paths);
   };
@@ -34,6 +36,8 @@ function pooler({ address, databases, paused, active_clients: active, waiting_cl
   const counts = waiting === null ? "" : ` · ${active} active, ${waiting} waiting`;
   return box(address, paused ? PAUSED : look(problems, node), `PgBouncer · ${databases.join(", ")}${node ? ` → ${node}` : ""}${counts}`, problems);
 }
+
+const endpoint = ({ address, routed_to: node, problems }) => box(address, look(problems, node), `Client address${node ? ` → ${node}` : ""}`, problems);
 
 const name = ({ name: text, role, addresses, problems }) => box(text, look(problems, addresses.length), `DNS · ${role} → ${addresses.join(", ") || "unknown"}`, problems);
 

@@ -11,8 +11,20 @@ import javax.net.SocketFactory;
  * timeout on an unresponsive server.
  */
 public class PromptCloseSockets extends SocketFactory {
+  private static final ScopedValue<Socket> CONNECTED = ScopedValue.newInstance();
+
+  /** Makes the driver use this connected socket for the one connection that the action opens. */
+  public static <T, X extends Throwable> T using(Socket socket, ScopedValue.CallableOp<T, X> action)
+      throws X {
+    return ScopedValue.where(CONNECTED, socket).call(action);
+  }
+
   @Override
   public Socket createSocket() {
+    if (CONNECTED.isBound()) {
+      return CONNECTED.get();
+    }
+
     return new Socket() {
       /** Only the TLS layer calls this, as its first step of closing. */
       @Override

@@ -21,22 +21,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.failover.api.InstanceProgress;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
-import org.failoverdashboard.monitoring.api.routing.MaxLag;
-import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
-import org.failoverdashboard.monitoring.api.routing.RoutingDecision.TrafficType;
-import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
-import org.failoverdashboard.monitoring.api.views.NodeState;
-import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,13 +54,6 @@ public class HaproxyAgent {
   private static final int READ_TIMEOUT_MS = 1_000;
   private static final int MAX_CONNECTIONS = 1_000;
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
-  private static final String PATH_PREFIX = "/lb/v1";
-
-  private static final Set<NodeState> NON_WRITABLE_STATES =
-      EnumSet.of(NodeState.STREAMING, NodeState.LAGGING, NodeState.DISCONNECTED, NodeState.FENCED);
-
-  private static final Set<NodeState> UNOBSERVED_STATES =
-      EnumSet.of(NodeState.UNKNOWN, NodeState.STALE, NodeState.REJECTING, NodeState.UNREACHABLE);
 
   @Resource(lookup = THREAD_FACTORY_NAME)
   private ManagedThreadFactory threads;
@@ -76,6 +61,7 @@ public class HaproxyAgent {
   @Inject private LiveClusterViews live;
   @Inject private InstanceProgress progress;
   @Inject private LoadBalancerPolls polls;
+  @Inject private Inventory inventory;
 
   @Inject
   @Setting.Value(Setting.AGENT_PORT)
@@ -128,7 +114,8 @@ public class HaproxyAgent {
     try {
       socket.setReuseAddress(true);
       socket.bind(
-          new InetSocketAddress(host.equals("*") ? null : InetAddress.getByName(host), port));
+          new InetSocketAddress(host.equals("*") ? null : InetAddress.getByName(host), port),
+          MAX_CONNECTIONS);
       return socket;
     } catch (IOException | IllegalArgumentException bindFailure) {
       closeSocket(socket);
@@ -171,10 +158,11 @@ public class HaproxyAgent {
     try (client) {
       client.setSoTimeout(READ_TIMEOUT_MS);
       Optional<String> response =
-          buildResponse(
-              live,
-              readRequest(client),
-              check -> check.recordIn(polls, client.getInetAddress().getHostAddress()));
+          new AgentReplies(live, inventory::port)
+              .replyTo(
+                  readRequest(client),
+                  check ->
+                      check.recordIn(polls, inventory, client.getInetAddress().getHostAddress()));
       if (response.isPresent()) {
         client.getOutputStream().write((response.get() + "\n").getBytes(StandardCharsets.US_ASCII));
       }
@@ -193,67 +181,6 @@ public class HaproxyAgent {
       line.append((char) c);
     }
     return line.toString();
-  }
-
-  /**
-   * @param request the path of the same question by HTTP, {@code max_lag} included
-   * @return {@code up} or {@code down}; empty where nothing should change
-   */
-  static Optional<String> buildResponse(
-      LiveClusterViews live, String request, Consumer<LoadBalancerCheck> listener) {
-    String[] parts = request.strip().split("\\?max_lag=", 2);
-    Optional<MaxLag> maxLag = parts.length == 1 ? Optional.empty() : MaxLag.parse(parts[1]);
-    if (!parts[0].startsWith(PATH_PREFIX) || parts.length > 1 && maxLag.isEmpty()) {
-      return Optional.empty();
-    }
-    Optional<LoadBalancerCheck> check =
-        LoadBalancerCheck.parse(live, parts[0].substring(PATH_PREFIX.length()));
-    check.ifPresent(listener);
-    return check
-        .filter(requestedCheck -> !isDisputed(requestedCheck))
-        .flatMap(requestedCheck -> {
-          if (requestedCheck.decide(maxLag.orElse(null)).usable()) {
-            return Optional.of("up");
-          }
-          return canReportDown(requestedCheck) ? Optional.of("down") : Optional.empty();
-        });
-  }
-
-  /** Leaves routing unchanged until an operator resolves a disputed primary. */
-  private static boolean isDisputed(LoadBalancerCheck check) {
-    NodeId claimant = check.cluster().claimant();
-    NodeId node = check.node().id();
-    return check.question() == TrafficType.PRIMARY
-        && claimant != null
-        && (node.equals(claimant) || node.equals(check.cluster().primary()));
-  }
-
-  /**
-   * Returns whether it is safe to report a node as down. An unhealthy primary keeps its clients
-   * until it is replaced. While no primary accepts writes, so does any node not known to be
-   * read-only, because the inventory or passwords may be outdated. A standby keeps its readers if
-   * only monitoring fails or its lag is unknown.
-   */
-  private static boolean canReportDown(LoadBalancerCheck check) {
-    NodeState state = check.node().state();
-    if (check.question() == TrafficType.PRIMARY) {
-      ClusterView cluster = check.cluster();
-      NodeId expectedPrimary =
-          cluster.successor() == null ? cluster.primary() : cluster.successor();
-      if (expectedPrimary == null) {
-        // It follows another cluster, which may stand in the same list of servers.
-        return NON_WRITABLE_STATES.contains(state);
-      }
-      return !check.node().id().equals(expectedPrimary)
-          && (NON_WRITABLE_STATES.contains(state) || acceptsWrites(cluster, expectedPrimary));
-    }
-    return !UNOBSERVED_STATES.contains(state)
-        && (state != NodeState.STREAMING || check.node().lagTime() != null);
-  }
-
-  private static boolean acceptsWrites(ClusterView cluster, NodeId node) {
-    return cluster.nodes().stream()
-        .anyMatch(nodeView -> nodeView.id().equals(node) && RoutingDecision.serves(nodeView));
   }
 
   private static void closeSocket(ServerSocket socket) {

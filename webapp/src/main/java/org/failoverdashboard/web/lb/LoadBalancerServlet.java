@@ -15,6 +15,7 @@ import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.monitoring.api.routing.MaxLag;
 import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.problem.Problem;
 import org.failoverdashboard.web.problem.ProblemWriter;
 
@@ -47,6 +48,7 @@ public class LoadBalancerServlet extends HttpServlet {
   @Inject private transient LiveClusterViews live;
   @Inject private transient ProblemWriter problems;
   @Inject private transient LoadBalancerPolls polls;
+  @Inject private transient Inventory inventory;
 
   @Override
   protected void service(HttpServletRequest request, HttpServletResponse response)
@@ -62,12 +64,14 @@ public class LoadBalancerServlet extends HttpServlet {
       problems.write(INVALID_MAX_LAG, request, response);
       return;
     }
-    Optional<LoadBalancerCheck> check = LoadBalancerCheck.parse(live, request.getPathInfo());
+    Optional<CheckPath> path = CheckPath.parse(request.getPathInfo());
+    path.ifPresent(it -> it.recordIn(polls, inventory, request.getRemoteAddr()));
+    Optional<LoadBalancerCheck> check = path.flatMap(it -> it.resolve(live));
     if (check.isEmpty()) {
       problems.write(NOT_FOUND, request, response);
       return;
     }
-    check.get().recordIn(polls, request.getRemoteAddr());
+
     sendDecision(response, check.get().decide(maxLag.orElse(null)));
   }
 

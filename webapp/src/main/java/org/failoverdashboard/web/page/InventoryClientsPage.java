@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.failoverdashboard.regions.api.edits.ClientsForm;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.DnsForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
@@ -21,8 +22,8 @@ import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backing bean of the PgBouncer and DNS forms. The parameter {@code edit} selects one form: {@code
- * dns}, the address of a pooler, or {@code pooler} for a new one.
+ * Backing bean of the client routing forms. The parameter {@code edit} selects one form: {@code
+ * address}, {@code dns}, the address of a pooler, or {@code pooler} for a new one.
  */
 @Named("clientsPage")
 @RequestScoped
@@ -59,6 +60,7 @@ public class InventoryClientsPage {
   private String selection = "";
   private List<PoolerForm> poolers = List.of();
   private @Nullable DnsForm dns;
+  private @Nullable ClientsForm clients;
 
   @PostConstruct
   void load() {
@@ -69,6 +71,7 @@ public class InventoryClientsPage {
         .ifPresent(stored -> {
           poolers = requireNonNullElse(stored.form().poolers(), List.of());
           dns = stored.form().dns();
+          clients = stored.form().clients();
           if (!FacesContext.getCurrentInstance().isPostback()) {
             form.fill(Map.of("version", stored.version()));
             fillForm();
@@ -77,7 +80,9 @@ public class InventoryClientsPage {
   }
 
   private void fillForm() {
-    if (!selection.equals("dns")) {
+    if (selection.equals("address")) {
+      Optional.ofNullable(clients).ifPresent(form::fill);
+    } else if (!selection.equals("dns")) {
       selectedPooler().ifPresent(form::fill);
     } else if (dns != null) {
       Map<String, String> addresses = requireNonNullElse(dns.addresses(), Map.of());
@@ -123,6 +128,33 @@ public class InventoryClientsPage {
     return dns != null && Boolean.TRUE.equals(dns.secretStored());
   }
 
+  public @Nullable String getAddress() {
+    return clients == null ? null : clients.address();
+  }
+
+  public boolean isLoginPasswordStored() {
+    return clients != null && Boolean.TRUE.equals(clients.passwordStored());
+  }
+
+  public void saveAddress() {
+    form.getValues().put("password_stored", isLoginPasswordStored());
+    saveEdit(() ->
+        replace(
+            null,
+            null,
+            form.read(
+                ClientsForm.class,
+                "address",
+                "haproxy_port",
+                "haproxy_read_port",
+                "user",
+                "database",
+                "password",
+                "password_reference",
+                "password_stored")));
+    form.askForSecretAgain("password");
+  }
+
   public void savePooler() {
     boolean removePassword = Boolean.parseBoolean(form.text("remove_password"));
     form.getValues().put("password_stored", isPasswordStored() && !removePassword);
@@ -133,7 +165,7 @@ public class InventoryClientsPage {
           .ifPresentOrElse(
               existing -> updatedPoolers.set(updatedPoolers.indexOf(existing), pooler),
               () -> updatedPoolers.add(pooler));
-      return replace(updatedPoolers, null);
+      return replace(updatedPoolers, null, null);
     });
     form.askForSecretAgain("password");
   }
@@ -141,7 +173,7 @@ public class InventoryClientsPage {
   public void removePooler() {
     List<PoolerForm> remainingPoolers = new ArrayList<>(poolers);
     selectedPooler().ifPresent(remainingPoolers::remove);
-    saveEdit(() -> replace(remainingPoolers, null));
+    saveEdit(() -> replace(remainingPoolers, null, null));
   }
 
   public void saveDns() {
@@ -152,13 +184,14 @@ public class InventoryClientsPage {
             form.read(
                 DnsForm.class,
                 Map.of("addresses", text -> SubmittedForm.parsePairs("addresses", text)),
-                DNS_FIELDS)));
+                DNS_FIELDS),
+            null));
     form.askForSecretAgain("secret");
   }
 
   public void removeDns() {
     // A form without any field removes the names.
-    saveEdit(() -> replace(null, form.read(DnsForm.class)));
+    saveEdit(() -> replace(null, form.read(DnsForm.class), null));
   }
 
   private void saveEdit(Supplier<InventoryEdit> edit) {
@@ -166,7 +199,10 @@ public class InventoryClientsPage {
   }
 
   /** A null part stays unchanged. */
-  private InventoryEdit replace(@Nullable List<PoolerForm> newPoolers, @Nullable DnsForm newDns) {
+  private InventoryEdit replace(
+      @Nullable List<PoolerForm> newPoolers,
+      @Nullable DnsForm newDns,
+      @Nullable ClientsForm newClients) {
     ClusterForm storedCluster =
         inventory
             .cluster(name)
@@ -184,6 +220,7 @@ public class InventoryClientsPage {
             null,
             newPoolers,
             newDns,
-            null));
+            null,
+            newClients));
   }
 }

@@ -137,7 +137,8 @@ public class InventoryClusterPage {
         null,
         null,
         null,
-        requireNonNullElse(form.text("cloudnativepg"), ""));
+        requireNonNullElse(form.text("cloudnativepg"), ""),
+        null);
   }
 
   private @Nullable List<String> readTags() {

@@ -140,9 +140,25 @@ class HaproxyAgentTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "9/primary", "1/secondary", "2/replica?max_lag=soon", "1"})
+  @ValueSource(strings = {"", "1/secondary", "2/replica?max_lag=soon", "1"})
   void agentDoesNotReplyToMalformedRequest(String request) {
     assertThat(queryAgent(ordersCluster(3, primary(), standby(2, NodeState.STREAMING)), request))
+        .isEmpty();
+  }
+
+  @Test
+  void agentEnablesAServerOnlyOnRequest() {
+    ClusterView cluster = ordersCluster(3, primary(), standby(2, NodeState.STREAMING));
+
+    assertThat(queryAgent(cluster, "1/primary ready")).contains("ready up");
+    assertThat(queryAgent(cluster, "2/primary ready")).contains("down");
+    assertThat(queryAgent(cluster, "2/replica?max_lag=10s ready")).contains("ready up");
+  }
+
+  @Test
+  void unknownNodeIsDownOnlyWhileAKnownNodeAcceptsWrites() {
+    assertThat(queryAgent(ordersCluster(3, primary()), "9/primary")).contains("down");
+    assertThat(queryAgent(ordersCluster(3, standby(1, NodeState.STREAMING)), "9/primary"))
         .isEmpty();
   }
 
@@ -159,7 +175,7 @@ class HaproxyAgentTest {
             return clusters().stream().filter(view -> view.name().equals(name)).findFirst();
           }
         };
-    return HaproxyAgent.buildResponse(
-        live, request.isEmpty() ? "" : NODE_PATH_PREFIX + request, _ -> {});
+    return new AgentReplies(live, _ -> Optional.empty())
+        .replyTo(request.isEmpty() ? "" : NODE_PATH_PREFIX + request, _ -> {});
   }
 }

@@ -185,6 +185,8 @@ final class MetricsIT {
             "renew-live-state",
             "roll-up-samples",
             "sample-nodes",
+            "publish-agent-address",
+            "share-load-balancer-polls",
             "share-request-rates",
             "store-api-key-usage",
             "update-counters",

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Base64;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.LabNode;
@@ -59,6 +60,36 @@ final class ClientRoutingFormsIT extends BrowserTestBase {
       assertThat(page.getByText("No pooler is declared")).isVisible();
       assertThat(dashboardBrowser.errors()).isEmpty();
     }
+  }
+
+  @Test
+  void declaresAndRemovesTheClientAddress() throws IOException {
+    LabNode primary = system.catalog().primary().orElseThrow();
+    dashboardBrowser.signIn(PAGE_PATH);
+    page.getByText("Edit address and HAProxy port").click();
+    save("address", "no port");
+    assertThat(dashboardBrowser.fieldError("address")).containsText("must be host:port");
+    dashboardBrowser.checkPageAtAllWidths("address-form");
+    dashboardBrowser.fill("haproxy_port", "7432");
+    dashboardBrowser.fill("haproxy_read_port", "7433");
+    save("address", primary.address().toString());
+    assertThat(page.locator("#routing")).containsText("→ " + primary.name());
+
+    page.getByText("Connection settings for applications").click();
+    assertThat(page.locator("#connect")).containsText("7432 for writes, 7433 for reads");
+    dashboardBrowser.checkPageAtAllWidths("client-address");
+    assertThat(
+            Files.readString(
+                page.waitForDownload(() -> page.getByText("Download haproxy.cfg").click()).path()))
+        .contains("bind :7432", "listen orders");
+
+    page.getByText("Configure client routing").click();
+    page.getByText("Edit address and HAProxy port").click();
+    dashboardBrowser.fill("haproxy_port", "");
+    dashboardBrowser.fill("haproxy_read_port", "");
+    save("address", "");
+    assertThat(page.getByText("Declare the address that applications use")).isVisible();
+    assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   @Test

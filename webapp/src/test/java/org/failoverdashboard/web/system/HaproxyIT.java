@@ -2,129 +2,383 @@ package org.failoverdashboard.web.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.failoverdashboard.embedded.PortAllocator;
+import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.embedded.PostgresServer;
+import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.LabPgBouncer;
 import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.jspecify.annotations.Nullable;
+import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A real HAProxy asks the program which node takes writes. */
+/** Routes two clusters through a real HAProxy with the generated configuration. */
 @Tag("routing")
 @Tag("fault")
 final class HaproxyIT {
+  private static final String MISROUTED = "clients-misrouted";
+  private static final String REFUSED = "refused";
+
   private final RunningSystem system = RunningSystem.get();
+  private final DashboardClient client = system.dashboard().client();
+  private final AdminRestClient rest = new AdminRestClient(system.dashboard().program());
   private final LabCluster orders = system.orders();
-  private final int port = PortAllocator.shared().next();
-  private @Nullable Process haproxy;
+  private final LabCluster catalog = system.catalog();
+  private final TestHaproxy haproxy = new TestHaproxy(system.directory("haproxy"));
+  private final Map<LabCluster, Integer> ports =
+      Map.of(orders, assignedPort(orders), catalog, assignedPort(catalog));
+  private String configuration = "";
 
   @BeforeEach
-  void startHaproxy() throws IOException {
+  void startHaproxy() throws Exception {
     system.dashboard().awaitHealthy();
-    Path configuration = system.directory("haproxy").resolve("haproxy.cfg");
-    Files.writeString(configuration, configuration());
-    haproxy =
-        new ProcessBuilder("sh", "-c", "PATH=$PATH:/usr/sbin exec haproxy -db -f " + configuration)
-            .redirectErrorStream(true)
-            .redirectOutput(configuration.resolveSibling("haproxy.log").toFile())
-            .start();
+    configuration = rest.get("/haproxy").text();
+    haproxy.load(configuration);
+    awaitPrimary(orders);
   }
 
   @AfterEach
   void stopHaproxy() {
-    if (haproxy != null) {
-      haproxy.destroyForcibly();
-    }
+    haproxy.close();
+    declare("{}");
     system.dashboard().awaitHealthy();
+    system.awaitCondition("no routing alert", () -> alert(MISROUTED).isEmpty());
   }
 
   @Test
-  void writesFollowTheNewPrimary() {
-    LabNode before = orders.primary().orElseThrow();
-    assertThat(awaitWriteThroughHaproxy()).isEqualTo(before.server().port());
+  void eachClusterHasItsOwnPortsAlsoRightAfterAReload() throws IOException {
+    for (LabCluster cluster : List.of(orders, catalog)) {
+      haproxy.load(configuration);
+      assertOnlyPrimaryIsReached(cluster);
+    }
+    system.awaitCondition(
+        "reads reach the standby",
+        () ->
+            reached(catalog, ports.get(catalog) + 1)
+                .equals(serverPort(RunningSystem.standbyOf(catalog))));
+    assertThat(put("{\"haproxy_port\": %d}".formatted(ports.get(catalog) + 1)).body().toString())
+        .contains("would be used twice, by catalog and orders");
+  }
+
+  @Test
+  void writesFollowAFailoverAndTheIncidentHasTheirOutage() {
+    declareAddressOf(orders);
+    awaitConfirmedRoute();
+    LabNode before = primary(orders);
 
     before.server().killHost();
 
-    int after =
-        system.await(
-            "a write through HAProxy on another node",
-            () -> write().filter(writePort -> writePort != before.server().port()));
-    assertThat(after).isEqualTo(orders.primary().orElseThrow().server().port());
+    String incident = awaitReplacementOf(before).path("id").asText();
+    awaitPrimary(orders);
+    assertThat(primary(orders)).isNotSameAs(before);
+    assertThat(awaitClientOutage(incident)).isPositive();
   }
 
-  /** Sessions to healthy databases are no business of the program's restart. */
   @Test
-  void connectionsSurviveDashboardOutage() throws Exception {
-    awaitWriteThroughHaproxy();
-    try (Connection session = system.await("a session through HAProxy", this::sessionOnPrimary)) {
+  void dashboardOutageKeepsRoutesButConfirmsNoNewOnes() throws Exception {
+    try (Connection session = connect(orders, haproxy.port(ports.get(orders)));
+        TestHaproxy restarted = new TestHaproxy(system.directory("haproxy-2"))) {
       system.dashboard().program().liberty().kill();
       try {
-        system.time().sleep(Duration.ofSeconds(3));
-        assertThat(session.isValid(2)).isTrue();
-        awaitWriteThroughHaproxy();
+        restarted.load(configuration);
+        for (int attempt = 0; attempt < 6; attempt++) {
+          assertThat(reachedAt(orders, restarted.port(ports.get(orders)))).isEqualTo(REFUSED);
+        }
+        assertOnlyPrimaryIsReached(orders);
       } finally {
         system.dashboard().program().liberty().start();
         system.dashboard().program().awaitReady();
       }
       system.dashboard().awaitHealthy();
       assertThat(session.isValid(2)).isTrue();
+      system.awaitCondition(
+          "a route",
+          () ->
+              reachedAt(orders, restarted.port(ports.get(orders)))
+                  .equals(serverPort(primary(orders))));
     }
   }
 
-  /** A standby is taken for up until the program was asked about it, and rightly cut off then. */
-  private Optional<Connection> sessionOnPrimary() {
-    Credentials writer = orders.writer();
+  @Test
+  void deletedNodeOrClusterIsNotMisroutedAfterAReload() throws Exception {
     try {
-      return Optional.of(
-          DriverManager.getConnection(
-              url() + "&targetServerType=primary&hostRecheckSeconds=0",
-              writer.user(),
-              writer.password()));
-    } catch (SQLException notReady) {
-      return Optional.empty();
+      assertThat(
+              rest.delete("/clusters/catalog/nodes/" + RunningSystem.standbyOf(catalog).name(), "*")
+                  .status())
+          .isEqualTo(204);
+      haproxy.load(configuration);
+      assertOnlyPrimaryIsReached(catalog);
+      assertEarlierSectionReachesPrimary();
+      awaitFinding(catalog, "load-balancer-outdated");
+
+      assertThat(rest.delete("/clusters/catalog", "*").status()).isEqualTo(204);
+      assertEarlierSectionReachesPrimary();
+      assertThat(
+              system
+                  .await("an alert", () -> alert("deleted-cluster-polled"))
+                  .path("summary")
+                  .asText())
+          .contains("catalog");
+      haproxy.load(configuration);
+      assertThat(
+              List.of(reached(catalog, ports.get(catalog)), reached(catalog, ports.get(catalog))))
+          .containsOnly(REFUSED);
+    } finally {
+      system.dashboard().importInventory(Programs::withoutCoolDown);
+    }
+    assertThat(assignedPort(catalog)).isEqualTo(ports.get(catalog));
+  }
+
+  /** Releases before the complete configuration printed servers that start as up. */
+  private void assertEarlierSectionReachesPrimary() throws IOException {
+    haproxy.load(configuration.replace(" ready\\n\" disabled", "\\n\""));
+    system.awaitCondition(
+        "only the primary is reached",
+        () -> reachedByMany(catalog).equals(Set.of(serverPort(primary(catalog)))));
+  }
+
+  @Test
+  void failoverAvoidsAStandbyWithoutARoute() throws IOException {
+    String unrouted = predictedNode();
+    loadWithout(unrouted);
+    String predicted = predictedNode();
+    LabNode before = primary(orders);
+
+    // A clean shutdown leaves both standbys with the same data.
+    before.server().stop(PostgresServer.StopMode.FAST);
+
+    assertThat(awaitReplacementOf(before).path("new_primary").asText())
+        .isEqualTo(predicted)
+        .isNotEqualTo(unrouted);
+  }
+
+  @Test
+  void unroutedPrimaryIsCriticalAndKeepsItsIncidentOpen() throws IOException {
+    declareAddressOf(orders);
+    awaitConfirmedRoute();
+    LabNode before = primary(orders);
+    String target = RunningSystem.standbyOf(orders).name();
+    loadWithout(target);
+
+    assertThat(
+            client
+                .send(
+                    "POST",
+                    "/api/v1/clusters/orders/switchover",
+                    "{\"reason\": \"test\", \"target\": \"%s\"}".formatted(target))
+                .status())
+        .isEqualTo(202);
+
+    JsonNode alert = Eventually.value("an alert", Duration.ofSeconds(30), () -> alert(MISROUTED));
+    long outageKnownNanos = system.time().nanoTime();
+    assertThat(alert.path("severity").asText()).isEqualToIgnoringCase("critical");
+    awaitFinding(orders, "does not know the primary " + target);
+    awaitFinding(orders, "no PostgreSQL server responds");
+    JsonNode incident = awaitReplacementOf(before);
+    assertThat(incident.path("awaiting_protection").asBoolean()).isTrue();
+    long observedMillis = Duration.ofNanos(system.time().nanoTime() - outageKnownNanos).toMillis();
+    haproxy.load(configuration);
+    assertThat(awaitClientOutage(incident.path("id").asText()))
+        .isGreaterThan(incident.path("rto_ms").asLong() + observedMillis);
+  }
+
+  @Test
+  void addressThatSometimesLeadsToAnotherClusterIsCritical() throws IOException {
+    haproxy.load(
+        configuration.replace(
+            "bind :" + ports.get(catalog) + "\n", "bind :" + ports.get(orders) + "\n"));
+    declareAddressOf(orders);
+
+    assertThat(system.await("an alert", () -> alert(MISROUTED)).path("summary").asText())
+        .contains("do not reach the primary");
+  }
+
+  @Test
+  void addressOfAStandbyIsReportedWithItsName() {
+    LabNode standby = RunningSystem.standbyOf(orders);
+    declare("{\"address\": \"%s\"}".formatted(standby.address()));
+
+    awaitFinding(orders, "connections reach " + standby.name() + " instead of");
+  }
+
+  @Test
+  void routeThroughAPoolerIsCheckedWithALogin() throws IOException {
+    try (LabPgBouncer pooler =
+        new LabPgBouncer(orders.spec().directory(), orders, LabNode::replicationAddress)) {
+      declare(
+          "{\"address\": \"127.0.0.1:%d\", \"user\": \"%s\", \"password\": \"%s\", \"database\": \"%s\"}"
+              .formatted(
+                  pooler.port(),
+                  orders.writer().user(),
+                  orders.writer().password(),
+                  LabPgBouncer.DATABASE));
+      awaitConfirmedRoute();
+    }
+    awaitFinding(orders, "the login fails");
+  }
+
+  private JsonNode awaitReplacementOf(LabNode oldPrimary) {
+    system.await("a new primary", () -> orders.primary().filter(node -> node != oldPrimary));
+    return system.awaitEndedIncident(oldPrimary);
+  }
+
+  private void loadWithout(String node) throws IOException {
+    haproxy.load(configuration.replaceAll("  server " + node + " .*\n", ""));
+    awaitFinding(orders, node + " is unknown to the load balancer");
+  }
+
+  private String predictedNode() {
+    return system.await(
+        "a predicted promotion",
+        () ->
+            Pattern.compile("(\\S+) will be promoted")
+                .matcher(
+                    client.get("/api/v1/clusters/orders/readiness").at("/verdict/reason").asText())
+                .results()
+                .map(match -> match.group(1))
+                .findFirst());
+  }
+
+  private int assignedPort(LabCluster cluster) {
+    return client
+        .get("/api/v1/clusters/" + cluster.spec().name() + "/clients")
+        .path("haproxy_port")
+        .asInt();
+  }
+
+  private void declareAddressOf(LabCluster cluster) {
+    declare("{\"address\": \"127.0.0.1:%d\"}".formatted(haproxy.port(ports.get(cluster))));
+  }
+
+  private void declare(String clients) {
+    DashboardClient.Answer answer = put(clients);
+    assertThat(answer.status()).as("%s", answer.body()).isEqualTo(200);
+  }
+
+  private DashboardClient.Answer put(String clients) {
+    ObjectNode cluster = (ObjectNode) client.get("/api/v1/clusters/orders");
+    return client.replace(
+        "/api/v1/clusters/orders",
+        "*",
+        cluster.putNull("nodes").putRawValue("clients", new RawValue(clients)).toString());
+  }
+
+  private void awaitConfirmedRoute() {
+    system.awaitCondition(
+        "a confirmed route",
+        () ->
+            client
+                .get("/api/v1/clusters/orders/clients")
+                .at("/address/routed_to")
+                .asText()
+                .equals(primary(orders).name()));
+  }
+
+  private long awaitClientOutage(String incident) {
+    return system
+        .await(
+            "the client outage",
+            () ->
+                Optional.of(
+                        client.get("/api/v1/incidents/" + incident).findPath("client_outage_ms"))
+                    .filter(JsonNode::isNumber))
+        .asLong();
+  }
+
+  private void awaitFinding(LabCluster cluster, String text) {
+    system.awaitCondition(
+        text,
+        () ->
+            client
+                .get("/api/v1/clusters/" + cluster.spec().name() + "/readiness")
+                .path("findings")
+                .toString()
+                .contains(text));
+  }
+
+  private Optional<JsonNode> alert(String kind) {
+    return client
+        .get("/api/v1/alerts")
+        .path("open")
+        .valueStream()
+        .filter(it -> it.path("kind").asText().equals(kind))
+        .findFirst();
+  }
+
+  private void awaitPrimary(LabCluster cluster) {
+    system.awaitCondition(
+        "a route", () -> reached(cluster, ports.get(cluster)).equals(serverPort(primary(cluster))));
+  }
+
+  /** On a busy machine, the agent's first reply can come too late for a client. */
+  private void assertOnlyPrimaryIsReached(LabCluster cluster) {
+    assertThat(reachedByMany(cluster))
+        .filteredOn(it -> !it.equals(REFUSED))
+        .containsExactly(serverPort(primary(cluster)));
+  }
+
+  private Set<String> reachedByMany(LabCluster cluster) {
+    return Stream.generate(() -> reached(cluster, ports.get(cluster)))
+        .limit(30)
+        .collect(Collectors.toSet());
+  }
+
+  private String reached(LabCluster cluster, int configuredPort) {
+    return reachedAt(cluster, haproxy.port(configuredPort));
+  }
+
+  /**
+   * Writes, and returns the port of the server that responded. Another cluster rejects the
+   * password.
+   */
+  private static String reachedAt(LabCluster cluster, int port) {
+    try (Connection connection = connect(cluster, port)) {
+      return Sql.one(
+          connection,
+          "select current_setting('port'), case when not pg_is_in_recovery() then txid_current() end",
+          row -> row.getString(1));
+    } catch (SQLException failure) {
+      return String.valueOf(failure.getSQLState()).startsWith("08") ? REFUSED : failure.toString();
     }
   }
 
-  private String url() {
-    return "jdbc:postgresql://127.0.0.1:%d/%s?sslmode=disable&connectTimeout=2&socketTimeout=5"
-        .formatted(port, orders.writer().database());
+  private static Connection connect(LabCluster cluster, int port) throws SQLException {
+    Credentials writer = cluster.writer();
+    return DriverManager.getConnection(
+        "jdbc:postgresql://127.0.0.1:%d/%s?sslmode=disable&connectTimeout=2&socketTimeout=5"
+            .formatted(port, writer.database()),
+        writer.user(),
+        writer.password());
   }
 
-  private int awaitWriteThroughHaproxy() {
-    return system.await("a write through HAProxy", this::write);
+  private static LabNode primary(LabCluster cluster) {
+    return cluster.primary().orElseThrow();
   }
 
-  /** Commits a row through HAProxy and says on which server's port. */
-  private Optional<Integer> write() {
-    Credentials writer = orders.writer();
-    try (Connection connection =
-            DriverManager.getConnection(url(), writer.user(), writer.password());
-        Statement statement = connection.createStatement();
-        ResultSet row =
-            statement.executeQuery(
-                "INSERT INTO ticks (id, at) SELECT coalesce(max(id), 0) + 1, now() FROM ticks"
-                    + " RETURNING current_setting('port')::int")) {
-      row.next();
-      return Optional.of(row.getInt(1));
-    } catch (SQLException notReady) {
-      return Optional.empty();
-    }
+  private static String serverPort(LabNode node) {
+    return String.valueOf(node.server().port());
   }
 
   @Test
@@ -140,8 +394,7 @@ final class HaproxyIT {
     Files.writeString(
         configuration,
         "defaults\n  mode http\n  timeout connect 1s\n  timeout client 1m\n  timeout server 1m\n"
-            + documentedConfig.replace("/etc/haproxy", directory + "")
-            + codeBlock(page, "listen agents"));
+            + documentedConfig.replace("/etc/haproxy", directory + ""));
 
     Process check =
         new ProcessBuilder(
@@ -163,46 +416,5 @@ final class HaproxyIT {
   private static String codeBlock(String page, String prefix) {
     int start = page.indexOf(prefix);
     return page.substring(start, page.indexOf("```", start));
-  }
-
-  /**
-   * Word for word what the quickstart shows, with the names, addresses and ports of this machine.
-   * Packages have defaults for web servers, which would refuse what databases say, and cut whoever
-   * is idle.
-   */
-  private String configuration() throws IOException {
-    String quickstart = Files.readString(Path.of("../docs/getting-started/quickstart.md"));
-    List<String> lines = codeBlock(quickstart, "listen billing").lines().toList();
-    assertThat(lines)
-        .filteredOn(line -> line.strip().startsWith("server "))
-        .as("a primary, and the two standbys that commits may wait for")
-        .hasSize(3);
-    String server =
-        lines.stream().filter(line -> line.contains("server billing-1")).findFirst().orElseThrow();
-    String servers =
-        orders.nodes().stream()
-            .map(node ->
-                server
-                    .replace("10.1.0.4:5432", node.address().toString())
-                    .replace("clusters/billing", "clusters/orders")
-                    .replace("billing-1", node.name()))
-            .collect(Collectors.joining("\n", "", "\n"));
-    String section =
-        lines.stream()
-            .filter(line -> !line.strip().startsWith("server "))
-            .collect(Collectors.joining("\n", "", "\n"));
-    assertThat(section).contains("bind :5432", "agent-addr 10.0.0.9 agent-port 9480");
-    return """
-    defaults
-      mode http
-      timeout connect 1s
-      timeout client 1s
-      timeout server 1s
-    """
-        + section
-            .replace("bind :5432", "bind 127.0.0.1:" + port)
-            .replace("10.0.0.9", "127.0.0.1")
-            .replace("9480", Integer.toString(system.agentPort()))
-        + servers;
   }
 }

@@ -14,20 +14,31 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.failover.api.HaproxyConfiguration;
 import org.failoverdashboard.fixtures.Eventually;
-import org.jspecify.annotations.Nullable;
+import org.failoverdashboard.fixtures.NodeFixtures;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.ClusterPort;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A real HAProxy, set up by what the manual shows, is restarted while the program is away. Servers
- * and the program are played: three that say their name, and one that knows who leads.
+ * Restarts a real HAProxy. Simulated servers reply with their name, and simulated agents know the
+ * primary.
  */
 @Tag("routing")
 final class HaproxyRestartIT {
@@ -42,36 +53,68 @@ final class HaproxyRestartIT {
   @TempDir private Path directory;
   private final SystemTime time = new SystemTime();
   private final List<ServerSocket> listeners = new ArrayList<>();
-  private final int port = PortAllocator.shared().next();
+
   private volatile String primaryName = "billing-2";
-  private @Nullable Process haproxy;
+  private TestHaproxy haproxy;
+
+  @BeforeEach
+  void createHaproxy() {
+    haproxy = new TestHaproxy(directory);
+  }
 
   @AfterEach
   void stop() throws IOException {
     for (ServerSocket listener : listeners) {
       listener.close();
     }
-    if (haproxy != null) {
-      haproxy.destroyForcibly();
-    }
+    haproxy.close();
   }
 
   @Test
   void routesToPrimaryAfterHaproxyRestart() throws Exception {
     int agentPort = PortAllocator.shared().next();
     ServerSocket agent = listen(agentPort, this::agentReply);
-    Path configuration = configuration(agentPort);
-    start(configuration);
+    Files.writeString(directory.resolve("servers"), "1\n");
+    String configuration =
+        withLocalPaths(codeBlock("operations/load-balancing.md", "global\n"))
+            + configuration(agentPort);
+    haproxy.load(configuration);
     awaitRouteTo("billing-2");
 
     saveServerState();
     agent.close();
-    restart(configuration);
+    haproxy.restart(configuration);
     assertThat(reachedServers()).containsExactly("billing-2");
 
     primaryName = "billing-3";
     listen(agentPort, this::agentReply);
     awaitRouteTo("billing-3");
+  }
+
+  @Test
+  void anyRunningInstanceRoutesClientsAfterHttpDefaults() throws Exception {
+    ServerSocket first = listen(PortAllocator.shared().next(), this::agentReply);
+    int second = PortAllocator.shared().next();
+    haproxy.load("defaults\n  mode http\n" + configuration(first.getLocalPort(), second));
+    awaitRouteTo("billing-2");
+
+    first.close();
+    primaryName = "billing-3";
+    listen(second, this::agentReply);
+    awaitRouteTo("billing-3");
+
+    try (Socket reader = new Socket(InetAddress.getLoopbackAddress(), haproxy.port(5433))) {
+      assertThat(reader.getInputStream()).as("reads without a standby").hasContent("billing-3");
+    }
+  }
+
+  @Test
+  void manualShowsTheGeneratedSection() throws IOException {
+    assertThat(
+            generate(
+                List.of(new HostPort("10.1.0.4", 5432), new HostPort("10.2.0.4", 5432)),
+                List.of(new HostPort("10.0.0.9", 9480))))
+        .contains(codeBlock("operations/load-balancing.md", "listen billing"));
   }
 
   private ServerSocket listen(int listenPort, Answer answer) throws IOException {
@@ -96,15 +139,15 @@ final class HaproxyRestartIT {
     BufferedReader reader =
         new BufferedReader(
             new InputStreamReader(connection.getInputStream(), StandardCharsets.US_ASCII));
-    String path = "/lb/v1/clusters/billing/nodes/" + primaryName + "/primary";
-    return path.equals(reader.readLine()) ? "up\n" : "down\n";
+    String path = "/lb/v1/clusters/billing/nodes/" + primaryName + "/primary ready";
+    return path.equals(reader.readLine()) ? "ready up\n" : "down\n";
   }
 
   /** Who answers a good many clients; empty while nobody does. */
   private Set<String> reachedServers() {
     Set<String> names = new TreeSet<>();
     for (int client = 0; client < 9; client++) {
-      try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), haproxy.port(5432))) {
         names.add(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII));
       } catch (IOException notReady) {
         return Set.of();
@@ -116,23 +159,6 @@ final class HaproxyRestartIT {
   private void awaitRouteTo(String server) throws InterruptedException {
     Eventually.holds(
         "a route to " + server, TIMEOUT, () -> reachedServers().equals(Set.of(server)));
-  }
-
-  private void start(Path configuration) throws IOException {
-    haproxy =
-        shell("exec haproxy -db -f " + configuration)
-            .redirectOutput(directory.resolve("haproxy.log").toFile())
-            .start();
-  }
-
-  private void restart(Path configuration) throws Exception {
-    Process before = haproxy;
-    if (before != null) {
-      before.destroy();
-      before.waitFor();
-    }
-    start(configuration);
-    Eventually.holds("a route", TIMEOUT, () -> !reachedServers().isEmpty());
   }
 
   private ProcessBuilder shell(String command) {
@@ -164,27 +190,30 @@ final class HaproxyRestartIT {
     assertThat(directory.resolve("servers")).content().contains("billing-2");
   }
 
-  private Path configuration(int agentPort) throws IOException {
-    String section =
-        codeBlock("getting-started/quickstart.md", "listen billing")
-            .replace("bind :5432", "bind 127.0.0.1:" + port)
-            .replace("10.0.0.9", "127.0.0.1")
-            .replace("9480", Integer.toString(agentPort));
-    for (int i = 0; i < SERVERS.size(); i++) {
-      String name = SERVERS.get(i);
-      int server = PortAllocator.shared().next();
-      listen(server, client -> name);
-      section = section.replace("10.%d.0.4:5432".formatted(i + 1), "127.0.0.1:" + server);
+  private String configuration(int... agentPorts) throws IOException {
+    List<HostPort> servers = new ArrayList<>();
+    for (String name : SERVERS) {
+      servers.add(
+          new HostPort(
+              "127.0.0.1", listen(PortAllocator.shared().next(), _ -> name).getLocalPort()));
     }
-    String defaults = "\n  timeout connect 1s\n  timeout client 1m\n  timeout server 1m\n";
-    Path configuration = directory.resolve("haproxy.cfg");
-    Files.writeString(
-        configuration,
-        withLocalPaths(codeBlock("operations/load-balancing.md", "global\n"))
-                .replace("defaults\n", "defaults" + defaults)
-            + section
-            + "\n");
-    return configuration;
+    return generate(
+        servers,
+        IntStream.of(agentPorts).mapToObj(port -> new HostPort("127.0.0.1", port)).toList());
+  }
+
+  private static String generate(List<HostPort> servers, List<HostPort> agents) {
+    List<Node> nodes =
+        IntStream.range(0, servers.size())
+            .mapToObj(i ->
+                NodeFixtures.node(
+                    NodeFixtures.id(SERVERS.get(i)), SERVERS.get(i), "region", servers.get(i)))
+            .toList();
+    Cluster cluster =
+        new Cluster(
+            new ClusterId(new UUID(0, 1)), "billing", Policy.DEFAULT, nodes, 1, null, false, 0);
+    return HaproxyConfiguration.of(
+        List.of(cluster), _ -> Optional.of(new ClusterPort(5432, 5433, false, null)), agents);
   }
 
   private String withLocalPaths(String text) {

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param unapproved failovers that await approval
  * @param calledOff scheduled switchovers that did not run; see {@link #calledOff}
  * @param closed the codes of evacuated regions, whose nodes may be shut down on purpose
+ * @param polledDeletedClusters the address of a load balancer, by the name of the deleted cluster
+ *     that it polls
  */
 public record AlertFacts(
     Instant at,
@@ -37,7 +39,8 @@ public record AlertFacts(
     List<NotificationChannel> channels,
     List<Operation> unapproved,
     List<ScheduledSwitchover> calledOff,
-    Set<String> closed) {
+    Set<String> closed,
+    Map<String, String> polledDeletedClusters) {
   /** How long the alert for a missed switchover stays open. */
   private static final Duration MISSED_ALERT_DURATION = Duration.ofHours(1);
 

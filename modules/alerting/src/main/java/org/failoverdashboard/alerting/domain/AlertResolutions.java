@@ -32,6 +32,7 @@ public final class AlertResolutions {
       case "not-ready" -> "No readiness finding blocks a failover";
       case "certificate-ends" -> "No certificate is known to expire within 30 days";
       case "command-failed" -> "No fence command or hook is failing";
+      case "clients-misrouted" -> "No route is known to miss the primary";
       case "setup-broken" -> "No host or load balancer check is failing";
       case "archiving-fails" -> "No archiver is known to fail";
       case "archiving-stopped" -> "WAL archiving is configured again, or its end was accepted";

@@ -57,6 +57,7 @@ public final class AlertRules {
               IncidentAlerts.RULES,
               DataLossAlerts.RULES,
               PrimaryAlerts.RULES,
+              RoutingAlerts.RULES,
               StandbyAlerts.RULES,
               SlotAlerts.RULES,
               RegionAlerts.RULES,
@@ -104,6 +105,7 @@ public final class AlertRules {
       case ArchiveAlerts.ARCHIVING_STOPPED -> ReadinessAlerts.isPrimaryInspected(cluster);
       case ArchiveAlerts.ARCHIVING_FAILS -> ArchiveAlerts.isArchiverKnown(cluster);
       case CERTIFICATE_EXPIRING,
+          RoutingAlerts.CLIENTS_MISROUTED,
           ArchiveAlerts.ARCHIVE_GAP,
           COMMAND_FAILED,
           StandbyAlerts.REJOIN_FAILED,

@@ -68,7 +68,7 @@ final class ReadinessAlerts {
               "setup-broken",
               WARNING,
               Duration.ofMinutes(1),
-              "a host check fails, or a load balancer does not poll a promotable node",
+              "a host check fails, or a load balancer lacks a promotable node or lists a deleted one",
               "the checks pass",
               "A node or its clients would stay disconnected after a failover. The cluster page shows the fix.",
               matchFindings(Readiness.SETUP_FAULTS.toArray(String[]::new))),

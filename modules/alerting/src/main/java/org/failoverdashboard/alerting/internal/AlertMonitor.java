@@ -23,6 +23,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.ApprovalService;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.InstanceRegistry;
+import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.failover.api.MaintenanceJob;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionMoveService;
@@ -37,6 +38,7 @@ import org.failoverdashboard.history.api.incidents.IncidentChanged;
 import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -64,6 +66,7 @@ public class AlertMonitor {
   private SwitchoverScheduler switchoverScheduler;
   private RegionMoveService regionMoves;
   private RedisHealth redisHealth;
+  private LoadBalancerPolls polls;
   private EventBacklog eventBacklog;
   private StoredAlerts alerts;
   private ChannelService channelService;
@@ -93,6 +96,7 @@ public class AlertMonitor {
       SwitchoverScheduler switchoverScheduler,
       RegionMoveService regionMoves,
       RedisHealth redisHealth,
+      LoadBalancerPolls polls,
       EventBacklog eventBacklog,
       StoredAlerts alerts,
       ChannelService channelService,
@@ -108,6 +112,7 @@ public class AlertMonitor {
     this.switchoverScheduler = switchoverScheduler;
     this.regionMoves = regionMoves;
     this.redisHealth = redisHealth;
+    this.polls = polls;
     this.eventBacklog = eventBacklog;
     this.alerts = alerts;
     this.channelService = channelService;
@@ -192,7 +197,9 @@ public class AlertMonitor {
         channelService.all(),
         approvalService.waiting(),
         AlertFacts.calledOff(switchoverScheduler.all(), time.now()),
-        regionMoves.closed());
+        regionMoves.closed(),
+        polls.polledClustersExcept(
+            live.clusters().stream().map(ClusterView::name).collect(Collectors.toSet())));
   }
 
   /** A requested restart in place is no failure. The job releases a primary that stays down. */

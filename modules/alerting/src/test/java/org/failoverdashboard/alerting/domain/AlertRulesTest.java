@@ -351,7 +351,8 @@ class AlertRulesTest {
                 List.of(PAGER),
                 List.of(),
                 List.of(),
-                Set.of()),
+                Set.of(),
+                Map.of()),
             Map.of(
                 "observer two/instance-stalled",
                 "Failover Dashboard instance two stalled: probing stopped",
@@ -401,7 +402,8 @@ class AlertRulesTest {
             List.of(),
             List.of(operation),
             List.of(),
-            Set.of());
+            Set.of(),
+            Map.of());
 
     assertThat(AlertScopeValidator.kind("approval-waits").hits().apply(facts))
         .containsExactly(
@@ -430,7 +432,8 @@ class AlertRulesTest {
             List.of(),
             List.of(),
             AlertFacts.calledOff(List.of(missedSwitchover), now),
-            Set.of());
+            Set.of(),
+            Map.of());
 
     assertThat(AlertScopeValidator.kind("switchover-called-off").hits().apply(facts))
         .extracting(AlertMatch::summary)

@@ -3,6 +3,7 @@ package org.failoverdashboard.alerting.domain;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -43,7 +44,8 @@ public final class Fleets {
         List.of(),
         List.of(),
         List.of(),
-        closedRegions);
+        closedRegions,
+        Map.of());
   }
 
   static ClusterAlertFacts cluster(

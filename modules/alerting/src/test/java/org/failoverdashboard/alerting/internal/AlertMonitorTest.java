@@ -21,6 +21,7 @@ import org.failoverdashboard.alerting.domain.Fleets;
 import org.failoverdashboard.failover.api.ApprovalService;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.CircuitBreakerState;
+import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.api.SwitchoverScheduler;
@@ -69,6 +70,7 @@ class AlertMonitorTest {
             stub(SwitchoverScheduler.class, List::of),
             stub(RegionMoveService.class, Set::of),
             () -> true,
+            new LoadBalancerPolls(time),
             () -> new EventBacklog.Status(true, 0, 0, 0, 0),
             unusedAlertStore(time),
             stub(ChannelService.class, List::of),

@@ -8,6 +8,7 @@ public final class ClientCommands {
       List.of(
           SetupCommand.class,
           ReleaseCommand.class,
+          HaproxyCommand.class,
           ListCommand.class,
           ShowCommand.class,
           ReadinessCommand.class,

@@ -57,7 +57,8 @@ final class HistoryCommand extends ViewCommand {
           Fields.incidentState(incident),
           text(incident, "old_primary"),
           text(incident, "new_primary"),
-          duration(incident, "rto_ms"),
+          duration(
+              incident, incident.hasNonNull("client_outage_ms") ? "client_outage_ms" : "rto_ms"),
           loss(incident, "rpo_bytes"),
           text(incident, "id"));
     }

@@ -1,13 +1,12 @@
 package org.failoverdashboard.client.commands;
 
-import static org.failoverdashboard.client.commands.Fields.text;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.failoverdashboard.client.ApiClient;
@@ -18,6 +17,7 @@ import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.client.Terminal;
 import org.failoverdashboard.client.setup.InstanceLogins;
+import org.failoverdashboard.client.setup.PlanStep;
 import org.failoverdashboard.client.setup.SetupOptions;
 import org.failoverdashboard.client.setup.SetupPlan;
 import org.failoverdashboard.client.setup.SetupPlanner;
@@ -39,6 +39,8 @@ final class SetupCommand extends ClientCommand {
 
   @Mixin SetupOptions options = new SetupOptions();
 
+  @Mixin ClientRouteSetup route = new ClientRouteSetup();
+
   @Option(
       names = "--drill",
       paramLabel = "on|off",
@@ -57,7 +59,9 @@ final class SetupCommand extends ClientCommand {
 
   @Override
   protected ExitStatus run(ClientSession session) {
+    route.validate();
     Terminal terminal = session.terminal();
+    boolean attended = terminal.interactive() && !confirmation.yes;
     // With JSON output, only the final result goes to standard output.
     SetupJobs jobs =
         new SetupJobs(
@@ -68,12 +72,11 @@ final class SetupCommand extends ClientCommand {
                     session.time(),
                     false)
                 : session);
-    SetupPlan plan =
-        inspectHosts(
-            session,
-            () ->
-                new SetupPlanner(session, options, terminal.interactive() && !confirmation.yes)
-                    .plan(jobs));
+    SetupPlan hostPlan =
+        inspectHosts(session, () -> new SetupPlanner(session, options, attended).plan(jobs));
+    SetupPlan firstPart = hostPlan.followedBy(route.portSteps(session, hostPlan.cluster()));
+    List<PlanStep> lastSteps = route.addressSteps(session, hostPlan.cluster());
+    SetupPlan plan = firstPart.followedBy(lastSteps);
     if (confirmation.dryRun || print != null) {
       session.printResult(plan.toJson(), plan + "\n\nNothing was changed.");
       if (print != null && !confirmation.dryRun) {
@@ -85,16 +88,22 @@ final class SetupCommand extends ClientCommand {
     if (!plan.steps().isEmpty()) {
       confirmation.require(
           session, "Apply this plan? A copy of each edited file is kept next to it.");
-      plan.steps().forEach(step -> step.apply(session));
+      firstPart.steps().forEach(step -> step.apply(session));
     }
     plan.resumeHostChecks().run();
     JsonNode readiness = verifyReadiness(session, plan.cluster());
     boolean admitted = verifyInstances(session, plan);
-    printHaproxy(session, plan);
-    if (admitted && isProtected(readiness) && wantsDrill(terminal, plan)) {
+    route.printConfiguration(session, plan.cluster());
+    if (admitted && isProtected(readiness) && wantsDrill(terminal, hostPlan)) {
       jobs.drill(plan.cluster());
       readiness = verifyReadiness(session, plan.cluster());
     }
+    lastSteps.forEach(step -> step.apply(session));
+    if (!lastSteps.isEmpty() && !isProtected(readiness)) {
+      // The previous address may have been the fault.
+      readiness = verifyReadiness(session, plan.cluster());
+    }
+    route.askForAddress(session, plan.cluster(), attended && !plan.steps().isEmpty());
     session.printResult(readiness, ReadinessCommand.describeCluster(readiness));
     return admitted && isProtected(readiness) ? ExitStatus.OK : ExitStatus.REFUSED;
   }
@@ -137,25 +146,13 @@ final class SetupCommand extends ClientCommand {
     return session.api().get(readinessPath);
   }
 
-  /** A load balancer cannot know a new standby yet, so that finding is only shown. */
+  /** A load balancer cannot know the changed nodes yet, so its findings are only shown. */
   private static boolean isProtected(JsonNode readiness) {
     return readiness.path("ready").asBoolean()
         && readiness.path("unverified").isEmpty()
         && readiness.path("findings").findValuesAsText("check").stream()
             .filter(Readiness.SETUP_FAULTS::contains)
-            .allMatch("load-balancer-incomplete"::equals);
-  }
-
-  private static void printHaproxy(ClientSession session, SetupPlan plan) {
-    JsonNode clients = session.api().get(ApiClient.path("clusters", plan.cluster(), "clients"));
-    for (JsonNode setting : clients.path("settings")) {
-      if (text(setting, "client").equals("HAProxy")) {
-        session.printMessage(
-            "\nPut this section in haproxy.cfg, reload HAProxy, and connect your clients to it:\n\n"
-                + text(setting, "text").replace("DASHBOARD_HOST", plan.dashboardAddress())
-                + "\nagent-addr is the responding instance. With containers or several instances, use their published or shared address.\n");
-      }
-    }
+            .allMatch(check -> check.startsWith("load-balancer-"));
   }
 
   private boolean wantsDrill(Terminal terminal, SetupPlan plan) {

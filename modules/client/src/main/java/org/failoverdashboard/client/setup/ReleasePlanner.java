@@ -112,7 +112,7 @@ public final class ReleasePlanner {
         "Release " + cluster.name(),
         """
         In the section '%s' of haproxy.cfg, replace the default-server line and all server lines with this one, and reload HAProxy.
-        Otherwise, its next reload sends clients to the standbys too.
+        Otherwise, its next reload refuses or misroutes clients. Keep that section yourself: 'failover haproxy' no longer prints it.
 
           server %s %s check\
         """
@@ -150,7 +150,7 @@ public final class ReleasePlanner {
     describeRetiredNode(node);
     return toPlan(
         "Retire " + name + " from " + cluster.name(),
-        "Remove the line 'server %s %s ...' from haproxy.cfg, and reload HAProxy.\nOtherwise, its next reload can send clients to that server."
+        "Remove the line 'server %s %s ...' from haproxy.cfg, or generate the file again with 'failover haproxy'. Then reload HAProxy."
             .formatted(name, node.address()));
   }
 

@@ -3,6 +3,7 @@ package org.failoverdashboard.client.setup;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Everything that setup would do. A cluster that is already set up has no steps.
@@ -18,7 +19,6 @@ public record SetupPlan(
     List<PlanStep> steps,
     List<String> warnings,
     Map<String, String> scripts,
-    String dashboardAddress,
     List<String> runningNodes,
     Runnable resumeHostChecks) {
   /** Runs the maintenance jobs that setup needs, and returns when they have succeeded. */
@@ -26,6 +26,17 @@ public record SetupPlan(
     void rebuild(String cluster, String node);
 
     void restart(String cluster);
+  }
+
+  public SetupPlan followedBy(List<PlanStep> moreSteps) {
+    return new SetupPlan(
+        cluster,
+        nodes,
+        Stream.concat(steps.stream(), moreSteps.stream()).toList(),
+        warnings,
+        scripts,
+        runningNodes,
+        resumeHostChecks);
   }
 
   public JsonNode toJson() {

@@ -65,7 +65,7 @@ public final class SetupPlanner {
     warnings.addAll(accounts.warnings);
     Map<String, String> regionsByNode = questions.askRegions(cluster, proposedNames);
     Durability durability = questions.askDurability(cluster);
-    String dashboardAddress = registration.dashboardAddress(cluster.primary());
+
     Map<String, String> scripts =
         planHosts(
             new HostConfiguration(
@@ -97,7 +97,6 @@ public final class SetupPlanner {
         steps,
         warnings.stream().distinct().toList(),
         scripts,
-        dashboardAddress,
         cluster.members().stream()
             .filter(it -> it.needsCopy() || it.report().server().isPresent())
             .map(Member::name)

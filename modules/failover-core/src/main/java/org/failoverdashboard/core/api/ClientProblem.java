@@ -3,7 +3,7 @@ package org.failoverdashboard.core.api;
 /**
  * A fault on the path from the applications to the primary.
  *
- * @param subject the pooler's address, the DNS name, or the node that a load balancer lacks
+ * @param subject an address, a DNS name, or the node that a load balancer is wrong about
  */
 public record ClientProblem(Cause cause, String subject, String detail) {
   /** Each cause has one readiness check. */
@@ -17,6 +17,10 @@ public record ClientProblem(Cause cause, String subject, String detail) {
     POOLER_AUTH_QUERY,
     DNS_NOT_UPDATED,
     DNS_PORTS,
-    LOAD_BALANCER_INCOMPLETE
+    LOAD_BALANCER_INCOMPLETE,
+    LOAD_BALANCER_OUTDATED,
+    PRIMARY_UNROUTED,
+    ADDRESS_MISROUTED,
+    ADDRESS_UNVERIFIED
   }
 }

@@ -52,9 +52,11 @@ public record DecisionSnapshot(
   }
 
   /** Returns a copy in which these findings rank the standbys with the same data. */
-public DecisionSnapshot rankedBy(Readiness readiness) { return withDrawbacks(Drawback.of(readiness, this)); }
+  public DecisionSnapshot rankedBy(Readiness readiness) {
+    return withDrawbacks(Drawback.of(readiness, this));
+  }
 
-public DecisionSnapshot withDrawbacks(List<Drawback> current) {
+  public DecisionSnapshot withDrawbacks(List<Drawback> current) {
     return new DecisionSnapshot(
         observations, diagnosis, votes, circumstances, nowNanos, current, caughtUp);
   }

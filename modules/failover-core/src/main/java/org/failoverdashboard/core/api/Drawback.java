@@ -1,13 +1,11 @@
 package org.failoverdashboard.core.api;
 
-import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
-
-import java.util.stream.Stream;
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.domain.SynchronousQuorumCheck;
 
 /**
  * A readiness finding that makes a standby a worse primary than another with the same data.
@@ -34,12 +32,24 @@ public record Drawback(String node, Harm harm, String check) {
           "standby-refused");
 
   /** Returns the drawbacks of all standbys, most harmful first. */
-public static List<Drawback> of(Readiness readiness, DecisionSnapshot snapshot) {
-List<Drawback> found = readiness.findings().stream().flatMap(finding -> ofFinding(finding).stream()).filter(drawback -> !drawback.node.equals(readiness.primary())).toList();
-if (found.isEmpty()) { return found; }
-// Readiness reports blocked commits only for the first candidate. Avoiding a lesser fault must not lead to them.
-Stream<Drawback> blockedCommits = SynchronousQuorumCheck.standbysThatWouldWait(snapshot).map(standby -> new Drawback(standby.name(), Harm.CLIENT_OUTAGE, "commits-would-wait"));
-return Stream.concat(found.stream(), blockedCommits).sorted(Comparator.comparing(Drawback::harm).reversed()).toList(); }
+  public static List<Drawback> of(Readiness readiness, DecisionSnapshot snapshot) {
+    List<Drawback> found =
+        readiness.findings().stream()
+            .flatMap(finding -> ofFinding(finding).stream())
+            .filter(drawback -> !drawback.node.equals(readiness.primary()))
+            .toList();
+    if (found.isEmpty()) {
+      return found;
+    }
+    // Readiness reports blocked commits only for the first candidate. Avoiding a lesser fault must
+    // not lead to them.
+    Stream<Drawback> blockedCommits =
+        SynchronousQuorumCheck.standbysThatWouldWait(snapshot)
+            .map(standby -> new Drawback(standby.name(), Harm.CLIENT_OUTAGE, "commits-would-wait"));
+    return Stream.concat(found.stream(), blockedCommits)
+        .sorted(Comparator.comparing(Drawback::harm).reversed())
+        .toList();
+  }
 
   private static Optional<Drawback> ofFinding(Finding finding) {
     String node = finding.node();

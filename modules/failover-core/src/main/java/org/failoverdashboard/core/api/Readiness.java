@@ -67,7 +67,8 @@ public record Readiness(
           "host-files",
           "replication-login",
           "rewind-login",
-          "load-balancer-incomplete");
+          "load-balancer-incomplete",
+          "load-balancer-outdated");
 
   /**
    * Checks that prevent detaching a standby, so that its final WAL position is unknown. Other

@@ -8,7 +8,6 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
-import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.GuardVeto;
@@ -30,8 +29,7 @@ public final class ReadinessRules {
   /** Predicts the decision, taking the findings into account. */
   public static Decision predict(DecisionSnapshot snapshot, Readiness readiness) {
     Decision decision =
-        RuleTable.decide(
-            factsWithReadiness(snapshot.rankedBy(readiness), readiness));
+        RuleTable.decide(factsWithReadiness(snapshot.rankedBy(readiness), readiness));
     List<GuardVeto> vetoes = vetoes(readiness);
     return decision.outcome() == DecisionOutcome.FAIL_OVER && !vetoes.isEmpty()
         ? refuse(decision, "not-ready", joinReasons(vetoes), decision.candidates(), vetoes)

@@ -8,7 +8,6 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DecisionSnapshot;
-import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Readiness;

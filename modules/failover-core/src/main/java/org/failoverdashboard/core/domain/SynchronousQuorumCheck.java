@@ -1,12 +1,11 @@
 package org.failoverdashboard.core.domain;
 
-import java.util.stream.Stream;
-
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionSnapshot;
@@ -150,8 +149,13 @@ public final class SynchronousQuorumCheck {
                 .formatted(synchronous.needed(), availableCount));
   }
 
-/** Returns the standbys whose commits would block after their promotion, although all others follow. */
-public static Stream<Node> standbysThatWouldWait(DecisionSnapshot snapshot) {
-List<Node> standbys = respondingStandbys(snapshot.observations());
-return standbys.stream().filter(it -> whyPromotedWaits(snapshot, it.id(), standbys).isPresent()); }
+  /**
+   * Returns the standbys whose commits would block after their promotion, although all others
+   * follow.
+   */
+  public static Stream<Node> standbysThatWouldWait(DecisionSnapshot snapshot) {
+    List<Node> standbys = respondingStandbys(snapshot.observations());
+    return standbys.stream()
+        .filter(it -> whyPromotedWaits(snapshot, it.id(), standbys).isPresent());
+  }
 }

@@ -4,10 +4,41 @@ import java.util.List;
 import org.failoverdashboard.core.api.ClientProblem.Cause;
 import org.failoverdashboard.core.api.Finding.Severity;
 
-/** Checks that each pooler and DNS name leads to the primary and can be switched. */
+/**
+ * Checks that each address, load balancer, pooler and DNS name leads to the primary and can be
+ * switched.
+ */
 final class ClientChecks {
   static final List<ReadinessCheck> CHECKS =
       List.of(
+          createCheck(
+              "primary-unrouted",
+              Severity.HOLDS_WRITES_UP,
+              Cause.PRIMARY_UNROUTED,
+              "a load balancer polls some nodes for writes, but not the primary",
+              "Clients of the load balancer at {value} cannot write, because it does not know the primary {name}.",
+              "Add {name} to the load balancer, or switch over to a node that it knows. failover haproxy prints the current configuration."),
+          createCheck(
+              "client-address-misrouted",
+              Severity.HOLDS_WRITES_UP,
+              Cause.ADDRESS_MISROUTED,
+              "the address that applications use has not led to the primary reliably for 10 s",
+              "Applications do not reach the primary through {name}: {value}.",
+              "Check the load balancer at that address. failover haproxy prints the current configuration."),
+          createCheck(
+              "client-address-unverified",
+              Severity.WORTH_KNOWING,
+              Cause.ADDRESS_UNVERIFIED,
+              "the address that applications use cannot be tested",
+              "The route through {name} cannot be tested: {value}.",
+              "Correct that error. Without a login of its own, the test needs a free connection and PL/pgSQL on the primary."),
+          createCheck(
+              "load-balancer-outdated",
+              Severity.WORTH_KNOWING,
+              Cause.LOAD_BALANCER_OUTDATED,
+              "a load balancer polls a node that is not in the cluster",
+              "The load balancer at {value} lists {name}, which is not a node of this cluster.",
+              "Remove that server and reload the load balancer. failover haproxy prints the current configuration."),
           createCheck(
               "pooler-misrouted",
               Severity.HOLDS_WRITES_UP,
@@ -82,7 +113,7 @@ final class ClientChecks {
                           new ReadinessCheck.Hit(
                               context.cluster().node(problem.subject()), "", problem.detail())),
               "{node} is unknown to the load balancer at {value}, whose clients cannot write while it is the primary.",
-              "Add a server line for {node} and reload the load balancer. The Clients tab of the cluster page has the HAProxy section."));
+              "Add a server line for {node} and reload the load balancer. failover haproxy prints the current configuration."));
 
   private ClientChecks() {}
 

@@ -109,8 +109,23 @@ class DrawbackRankingTest {
         .containsOnly(expected);
   }
 
-@Test void lesserFaultIsPreferredToBlockedCommits() {
-DecisionSnapshot snapshot = new TestCluster().standbyNames("ANY 1 (alpha, gamma)").writes("alpha", 1_000).streams("beta", 1_000).streams("gamma", 1_000).snapshot();
+  @Test
+  void lesserFaultIsPreferredToBlockedCommits() {
+    DecisionSnapshot snapshot =
+        new TestCluster()
+            .standbyNames("ANY 1 (alpha, gamma)")
+            .writes("alpha", 1_000)
+            .streams("beta", 1_000)
+            .streams("gamma", 1_000)
+            .snapshot();
 
-assertThat(first(snapshot.ifPrimaryDied().rankedBy(findings("settings-differ", "host-space")).decide().candidates())).isEqualTo("beta"); }
+    assertThat(
+            first(
+                snapshot
+                    .ifPrimaryDied()
+                    .rankedBy(findings("settings-differ", "host-space"))
+                    .decide()
+                    .candidates()))
+        .isEqualTo("beta");
+  }
 }

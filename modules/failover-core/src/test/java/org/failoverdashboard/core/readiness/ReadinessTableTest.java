@@ -107,6 +107,10 @@ class ReadinessTableTest {
             "replication-login beta"),
         new Case(
             it -> it.clientProblem(Cause.LOAD_BALANCER_INCOMPLETE), "load-balancer-incomplete"),
+        new Case(it -> it.clientProblem(Cause.LOAD_BALANCER_OUTDATED), "load-balancer-outdated"),
+        new Case(it -> it.clientProblem(Cause.PRIMARY_UNROUTED), "primary-unrouted"),
+        new Case(it -> it.clientProblem(Cause.ADDRESS_MISROUTED), "client-address-misrouted"),
+        new Case(it -> it.clientProblem(Cause.ADDRESS_UNVERIFIED), "client-address-unverified"),
         new Case(
             _ -> new Answers(TestCluster.healthy().region("gamma", "region-alpha")),
             "region-loses-data",

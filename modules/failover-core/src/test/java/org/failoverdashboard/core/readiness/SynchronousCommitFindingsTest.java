@@ -209,7 +209,8 @@ class SynchronousCommitFindingsTest {
   void unlistedStandbyIsNotCountedAsSynchronousAfterFailover() {
     Answers servers =
         new Answers(TestCluster.healthy())
-            .set("beta", STANDBY_NAMES_SETTING, "ANY 1 (alpha, beta)").set("gamma", STANDBY_NAMES_SETTING, "ANY 1 (alpha, gamma)");
+            .set("beta", STANDBY_NAMES_SETTING, "ANY 1 (alpha, beta)")
+            .set("gamma", STANDBY_NAMES_SETTING, "ANY 1 (alpha, gamma)");
 
     assertThat(servers.findings()).contains("commits-would-wait");
   }

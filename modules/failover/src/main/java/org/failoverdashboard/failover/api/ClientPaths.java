@@ -1,6 +1,8 @@
 package org.failoverdashboard.failover.api;
 
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +12,29 @@ public interface ClientPaths {
   List<PoolerStatus> poolers(ClusterId cluster);
 
   List<DnsStatus> names(ClusterId cluster);
+
+  /** Is empty unless the cluster declares the address that applications use. */
+  Optional<AddressStatus> address(ClusterId cluster);
+
+  /**
+   * The state of the address that applications use.
+   *
+   * @param routedTo the primary, if the route to it is confirmed
+   * @param lastInterruption null until the route is first confirmed
+   */
+  record AddressStatus(
+      String address,
+      @Nullable String routedTo,
+      @Nullable Interruption lastInterruption,
+      List<ClientProblem> problems) {}
+
+  /**
+   * A period without a confirmed route.
+   *
+   * @param after the last successful test before it, or the start of the tests
+   * @param until the first successful test after it
+   */
+  record Interruption(Instant after, Instant until) {}
 
   /**
    * The state of a pooler's declared databases.

@@ -3,23 +3,20 @@ package org.failoverdashboard.failover.api;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 
-/**
- * Finds promotable nodes that a load balancer never asks about, from the polls that reach this
- * instance.
- */
+/** Compares the nodes that load balancers ask about with the inventory. */
 public final class LoadBalancerPolls {
   /** Fewer requests, or slower ones, are taken for manual tests. */
   private static final int MIN_POLLS = 4;
@@ -30,7 +27,10 @@ public final class LoadBalancerPolls {
   /** Polls need no authentication, so the memory for each cluster is limited. */
   private static final int MAX_SERIES = 1_000;
 
-  private record Target(String client, NodeId node) {}
+  private static final int MAX_UNKNOWN_NODES = 5;
+
+  /** A question of whether a node is the primary. The cluster or the node may have been deleted. */
+  public record Poll(String cluster, String node, String client) {}
 
   /** The polls of one node by one client. The interval follows the longest recent gap. */
   private record Series(long firstNanos, long lastNanos, long intervalNanos, long count) {
@@ -58,51 +58,115 @@ public final class LoadBalancerPolls {
     }
   }
 
-  private final Map<ClusterId, Map<Target, Series>> clusters = new ConcurrentHashMap<>();
+  private final Map<String, Map<Poll, Series>> clusters = new ConcurrentHashMap<>();
+  private final Set<Poll> unshared = ConcurrentHashMap.newKeySet();
+  private volatile boolean complete = true;
   private final Time time;
 
   public LoadBalancerPolls(Time time) {
     this.time = time;
   }
 
-  /** Records that a client has asked whether a node is the primary. */
-  public void record(ClusterId cluster, NodeId node, String client) {
-    long now = time.nanoTime();
-    Map<Target, Series> polls = clusters.computeIfAbsent(cluster, _ -> new ConcurrentHashMap<>());
-    Target target = new Target(client, node);
-    if (polls.size() < MAX_SERIES || polls.containsKey(target)) {
-      polls.merge(target, new Series(now, now, 0, 1), (existing, _) -> existing.next(now));
+  /** Records a poll that reached this instance. */
+  public void record(Poll poll) {
+    if (merge(poll)) {
+      unshared.add(poll);
     }
   }
 
-  public List<ClientProblem> problems(Cluster cluster) {
-    Map<Target, Series> polls = clusters.get(cluster.id());
-    if (polls == null) {
-      return List.of();
-    }
+  /** Records a poll that reached any instance. Returns false if the cluster's limit is reached. */
+  public boolean merge(Poll poll) {
     long now = time.nanoTime();
-    polls.values().removeIf(series -> now - series.lastNanos() > 2 * MAX_INTERVAL_NANOS);
-    Map<String, Map<NodeId, Series>> clients = new TreeMap<>();
-    polls.forEach((target, series) ->
-        clients.computeIfAbsent(target.client(), _ -> new HashMap<>()).put(target.node(), series));
+    Map<Poll, Series> polls =
+        clusters.computeIfAbsent(poll.cluster(), _ -> new ConcurrentHashMap<>());
+    boolean accepted = polls.size() < MAX_SERIES || polls.containsKey(poll);
+    if (accepted) {
+      polls.merge(poll, new Series(now, now, 0, 1), (existing, _) -> existing.next(now));
+    }
+    return accepted;
+  }
+
+  /** Returns the polls that have reached this instance since the last call. */
+  public List<Poll> drainUnshared() {
+    List<Poll> polls = List.copyOf(unshared);
+    polls.forEach(unshared::remove);
+    return polls;
+  }
+
+  /** Sets whether the polls of all instances arrive. Only then is a node reported as missing. */
+  public void setComplete(boolean complete) {
+    this.complete = complete;
+  }
+
+  /** Returns a client for each polled cluster that is not among these, by cluster name. */
+  public Map<String, String> polledClustersExcept(Set<String> names) {
+    Map<String, String> polled = new TreeMap<>();
+    clusters.keySet().stream()
+        .filter(name -> !names.contains(name))
+        .flatMap(this::regularPolls)
+        .forEach(poll -> polled.putIfAbsent(poll.cluster(), poll.client()));
+    return polled;
+  }
+
+  private Stream<Poll> regularPolls(String cluster) {
+    return seriesOf(cluster).entrySet().stream()
+        .filter(it -> it.getValue().isRegular(time.nanoTime()))
+        .map(Map.Entry::getKey)
+        .sorted(Comparator.comparing(Poll::client).thenComparing(Poll::node));
+  }
+
+  private Map<Poll, Series> seriesOf(String cluster) {
+    Map<Poll, Series> polls = clusters.get(cluster);
+    if (polls == null) {
+      return Map.of();
+    }
+    polls
+        .values()
+        .removeIf(series -> time.nanoTime() - series.lastNanos() > 2 * MAX_INTERVAL_NANOS);
+    return polls;
+  }
+
+  public List<ClientProblem> problems(Cluster cluster) {
+    Stream<ClientProblem> unknownNodes =
+        regularPolls(cluster.name())
+            .filter(poll -> cluster.node(poll.node()).isEmpty())
+            .limit(MAX_UNKNOWN_NODES)
+            .map(poll ->
+                new ClientProblem(
+                    ClientProblem.Cause.LOAD_BALANCER_OUTDATED, poll.node(), poll.client()));
+    return Stream.concat(complete ? missingNodes(cluster).stream() : Stream.empty(), unknownNodes)
+        .toList();
+  }
+
+  private List<ClientProblem> missingNodes(Cluster cluster) {
+    long now = time.nanoTime();
+    Map<String, Map<String, Series>> clients = new TreeMap<>();
+    seriesOf(cluster.name())
+        .forEach((poll, series) ->
+            clients.computeIfAbsent(poll.client(), _ -> new HashMap<>()).put(poll.node(), series));
     List<ClientProblem> problems = new ArrayList<>();
     clients.forEach((client, seriesByNode) -> {
       // With keepalived, for example, each host polls only its own node.
-      Collection<Map<NodeId, Series>> clientGroup =
+      Collection<Map<String, Series>> clientGroup =
           seriesByNode.size() == 1 ? clients.values() : List.of(seriesByNode);
       cluster.nodes().stream()
-          .filter(node -> node.promotion() == Promotion.ALLOWED)
+          .filter(
+              node -> node.promotion() == Promotion.ALLOWED || node.id().equals(cluster.primary()))
           .filter(node ->
               seriesByNode.values().stream()
                   .anyMatch(series ->
                       series.isRegular(now)
                           && clientGroup.stream()
-                              .flatMap(it -> Stream.ofNullable(it.get(node.id())))
+                              .flatMap(it -> Stream.ofNullable(it.get(node.name())))
                               .allMatch(series::outlasts)))
           .forEach(node ->
               problems.add(
                   new ClientProblem(
-                      ClientProblem.Cause.LOAD_BALANCER_INCOMPLETE, node.name(), client)));
+                      node.id().equals(cluster.primary())
+                          ? ClientProblem.Cause.PRIMARY_UNROUTED
+                          : ClientProblem.Cause.LOAD_BALANCER_INCOMPLETE,
+                      node.name(),
+                      client)));
     });
     return problems;
   }

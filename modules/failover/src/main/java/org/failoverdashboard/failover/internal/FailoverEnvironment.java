@@ -5,6 +5,7 @@ import jakarta.enterprise.event.Event;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
@@ -14,9 +15,15 @@ import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.tasks.PeriodicTask;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.failover.api.InstanceRegistry;
+import org.failoverdashboard.failover.api.LoadBalancerPolls;
+import org.failoverdashboard.failover.internal.clients.PollSharing;
+import org.failoverdashboard.failover.internal.instances.AgentAddressStore;
 import org.failoverdashboard.failover.internal.instances.InstanceHeartbeat;
+import org.failoverdashboard.monitoring.api.sharing.PollChannel;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 
 /** Produces the beans that exist only in the application server. Fault tests supply their own. */
 @Dependent
@@ -59,5 +66,33 @@ final class FailoverEnvironment {
             heartbeat.deregister();
           }
         });
+  }
+
+  @Produces
+  @Singleton
+  static AgentAddressStore agentAddresses(
+      DataSource database,
+      InstanceRegistry instances,
+      Inventory inventory,
+      @Setting.Value(Setting.AGENT_HOST) String host,
+      @Setting.Value(Setting.AGENT_PORT) int port) {
+    return new AgentAddressStore(database, instances, inventory, host, port);
+  }
+
+  @Produces
+  static List<PeriodicTask> loadBalancerTasks(
+      AgentAddressStore agents,
+      LoadBalancerPolls polls,
+      PollChannel channel,
+      InstanceRegistry instances,
+      ControlDatabase database,
+      @Setting.Value(Setting.INSTANCE) String name,
+      Time time) {
+    PollSharing sharing = new PollSharing(polls, channel, instances, name, time);
+    channel.receivePolls(sharing::receive);
+    return List.of(
+        new PeriodicTask("publish-agent-address", Duration.ofSeconds(5), agents::publish)
+            .when(database::migrated),
+        new PeriodicTask("share-load-balancer-polls", Duration.ofSeconds(1), sharing::share));
   }
 }

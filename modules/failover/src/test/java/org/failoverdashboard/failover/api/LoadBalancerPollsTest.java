@@ -3,11 +3,17 @@ package org.failoverdashboard.failover.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.core.api.ClientProblem;
+import org.failoverdashboard.failover.internal.clients.PollSharing;
 import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.fixtures.NodeFixtures;
+import org.failoverdashboard.monitoring.api.sharing.PollChannel;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -38,7 +44,8 @@ class LoadBalancerPollsTest {
     for (int second = 0; second < seconds; second++) {
       time.pass(Duration.ofSeconds(1));
       for (String target : targets) {
-        polls.record(cluster.id(), node(target.substring(1)).id(), target.substring(0, 1));
+        polls.record(
+            new LoadBalancerPolls.Poll("orders", target.substring(1), target.substring(0, 1)));
       }
     }
     return polls.problems(cluster).stream().map(it -> it.detail() + it.subject()).toList();
@@ -66,5 +73,43 @@ class LoadBalancerPollsTest {
   @Test
   void clientsPollingOneNodeEachCountAsOneLoadBalancer() {
     assertThat(missingPollsAfter(5, "Xa", "Yb", "Zc")).isEmpty();
+  }
+
+  @Test
+  void distinguishesAMissingPrimaryAndADeletedNode() {
+    assertThat(missingPollsAfter(5, "Xb", "Xc", "Xz")).containsExactly("Xa", "Xz");
+    assertThat(polls.problems(cluster))
+        .extracting(ClientProblem::cause)
+        .containsExactly(
+            ClientProblem.Cause.PRIMARY_UNROUTED, ClientProblem.Cause.LOAD_BALANCER_OUTDATED);
+  }
+
+  @Test
+  void reportsAMissingNodeOnlyIfNoInstanceIsAskedAboutIt() {
+    List<String> sent = new ArrayList<>();
+    PollChannel channel =
+        new PollChannel() {
+          @Override
+          public void publishPolls(String message) {
+            sent.add(message);
+          }
+
+          @Override
+          public void receivePolls(Consumer<String> listener) {
+            throw new UnsupportedOperationException();
+          }
+        };
+    RunningInstance peer =
+        new RunningInstance(
+            "two", new UUID(0, 2), false, Instant.EPOCH, Duration.ZERO, false, null, false, null);
+    PollSharing sharing = new PollSharing(polls, channel, () -> List.of(peer), "one", time);
+
+    sharing.share();
+    assertThat(missingPollsAfter(5, "Xb")).as("without the other instance's polls").isEmpty();
+
+    sharing.receive("two\norders a X");
+    sharing.share();
+    assertThat(missingPollsAfter(1, "Xb")).containsExactly("Xc");
+    assertThat(sent).containsExactly("one\norders b X");
   }
 }

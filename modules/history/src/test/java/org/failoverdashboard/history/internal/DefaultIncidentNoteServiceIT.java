@@ -23,6 +23,7 @@ import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.failover.api.ClientPaths;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.incidents.FollowUpForm;
@@ -107,6 +108,7 @@ class DefaultIncidentNoteServiceIT extends StoredHistory {
               instance.recent,
               emptyService(LiveClusterViews.class),
               emptyService(ReadinessService.class),
+              emptyService(ClientPaths.class),
               controlDatabase.dataSource(),
               events::nextId,
               TIME)
@@ -135,7 +137,9 @@ class DefaultIncidentNoteServiceIT extends StoredHistory {
   private static <T> T emptyService(Class<T> service) {
     return service.cast(
         Proxy.newProxyInstance(
-            service.getClassLoader(), new Class<?>[] {service}, (_, _, _) -> Optional.empty()));
+            service.getClassLoader(),
+            new Class<?>[] {service},
+            (_, method, _) -> method.getReturnType() == List.class ? List.of() : Optional.empty()));
   }
 
   private DefaultIncidentNoteService noteService(TestObserver instance) {

@@ -96,8 +96,8 @@ class AddCommandOutputTest {
     String lines =
         AddCommandOutput.haproxyLines(json("{'name':'billing','nodes':[" + nodes + "]}"));
 
-    assertThat(Files.readString(Path.of("../../docs/getting-started/quickstart.md")))
-        .contains(lines.substring(lines.indexOf("  server")).indent(3));
+    assertThat(Files.readString(Path.of("../../docs/operations/load-balancing.md")))
+        .contains(lines.substring(lines.indexOf("  server"), lines.lastIndexOf("\n\n")));
   }
 
   @Test

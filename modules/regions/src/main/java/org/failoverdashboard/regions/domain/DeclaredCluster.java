@@ -98,6 +98,7 @@ public record DeclaredCluster(
         nodeForms,
         clients.poolerForms(),
         clients.dnsForm(),
-        cloudNativePg == null ? null : cloudNativePg.toString());
+        cloudNativePg == null ? null : cloudNativePg.toString(),
+        clients.clientsForm());
   }
 }

@@ -8,11 +8,14 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.failoverdashboard.regions.api.edits.ClientsForm;
 import org.failoverdashboard.regions.api.edits.DnsForm;
 import org.failoverdashboard.regions.api.edits.PoolerForm;
 import org.failoverdashboard.regions.api.inventory.ClientRouting;
 import org.failoverdashboard.regions.api.inventory.ClientRouting.Dns;
+import org.failoverdashboard.regions.api.inventory.ClientRouting.Endpoint;
 import org.failoverdashboard.regions.api.inventory.ClientRouting.Pooler;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +34,8 @@ public record DeclaredRouting(ClientRouting routing, Map<String, PasswordSource>
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .build();
 
-  private record Forms(@Nullable List<PoolerForm> poolers, @Nullable DnsForm dns) {}
+  private record Forms(
+      @Nullable List<PoolerForm> poolers, @Nullable DnsForm dns, @Nullable ClientsForm clients) {}
 
   public DeclaredRouting {
     secrets = Map.copyOf(secrets);
@@ -48,7 +52,11 @@ public record DeclaredRouting(ClientRouting routing, Map<String, PasswordSource>
     try {
       Forms forms = JSON.readValue(json, Forms.class);
       return RoutingValidator.read(
-          forms.poolers(), forms.dns(), NONE, new FieldValidator(new ViolationCollector(""), ""));
+          forms.poolers(),
+          forms.dns(),
+          forms.clients(),
+          NONE,
+          new FieldValidator(new ViolationCollector(""), ""));
     } catch (JsonProcessingException parseFailure) {
       throw new IllegalStateException("The column cluster.client_routing is invalid", parseFailure);
     }
@@ -56,7 +64,9 @@ public record DeclaredRouting(ClientRouting routing, Map<String, PasswordSource>
 
   /** Returns the stored form, without secrets; null if nothing is declared. */
   public @Nullable String toJson() {
-    return equals(NONE) ? null : JSON.valueToTree(new Forms(poolerForms(), dnsForm())).toString();
+    return equals(NONE)
+        ? null
+        : JSON.valueToTree(new Forms(poolerForms(), dnsForm(), clientsForm())).toString();
   }
 
   /** Returns the fields for comparison and display. */
@@ -65,7 +75,8 @@ public record DeclaredRouting(ClientRouting routing, Map<String, PasswordSource>
       return Map.of();
     }
     Map<String, Object> fields =
-        JSON.convertValue(new Forms(poolerForms(), dnsForm()), new TypeReference<>() {});
+        JSON.convertValue(
+            new Forms(poolerForms(), dnsForm(), clientsForm()), new TypeReference<>() {});
     if (secrets.values().stream().anyMatch(PasswordSource.Plain.class::isInstance)) {
       fields.put("client_secrets", "(a new password)");
     }
@@ -85,6 +96,9 @@ public record DeclaredRouting(ClientRouting routing, Map<String, PasswordSource>
     if (routing.dns() != null) {
       hosts.put("dns.host", routing.dns().server().host());
     }
+    if (routing.endpoint() != null) {
+      hosts.put("clients.address", routing.endpoint().address().host());
+    }
     return hosts;
   }
 
@@ -101,6 +115,9 @@ public record DeclaredRouting(ClientRouting routing, Map<String, PasswordSource>
         && secrets.get(routing.dns().secretId()) instanceof PasswordSource.Reference(String text)) {
       secretReferences.put("dns.secret_reference", text);
     }
+    Optional.ofNullable(clientsForm())
+        .map(ClientsForm::passwordReference)
+        .ifPresent(text -> secretReferences.put("clients.password_reference", text));
     return secretReferences;
   }
 
@@ -140,6 +157,33 @@ public record DeclaredRouting(ClientRouting routing, Map<String, PasswordSource>
             null,
             secretReference(dns.secretId()),
             isSecretStored(dns.secretId()));
+  }
+
+  @Nullable ClientsForm clientsForm() {
+    Endpoint endpoint = routing.endpoint();
+    String address = endpoint == null ? null : endpoint.address().toString();
+    if (endpoint != null && endpoint.user() != null) {
+      return new ClientsForm(
+          address,
+          routing.haproxyPort(),
+          routing.haproxyReadPort(),
+          endpoint.user(),
+          endpoint.database(),
+          null,
+          secretReference(endpoint.secretId()),
+          isSecretStored(endpoint.secretId()));
+    }
+    return address == null && routing.haproxyPort() == null && routing.haproxyReadPort() == null
+        ? null
+        : new ClientsForm(
+            address,
+            routing.haproxyPort(),
+            routing.haproxyReadPort(),
+            null,
+            null,
+            null,
+            null,
+            null);
   }
 
   private @Nullable String secretReference(String id) {

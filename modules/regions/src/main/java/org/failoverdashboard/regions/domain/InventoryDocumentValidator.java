@@ -116,6 +116,7 @@ final class InventoryDocumentValidator {
         RoutingValidator.read(
             form.poolers(),
             form.dns(),
+            form.clients(),
             stored.cluster(clusterName).map(DeclaredCluster::clients).orElse(DeclaredRouting.NONE),
             fieldValidator),
         readCloudNativePg(form, stored.cluster(clusterName), fieldValidator));

@@ -7,14 +7,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.regions.api.edits.ClientsForm;
 import org.failoverdashboard.regions.api.edits.DnsForm;
 import org.failoverdashboard.regions.api.edits.PoolerForm;
 import org.failoverdashboard.regions.api.inventory.ClientRouting;
 import org.failoverdashboard.regions.api.inventory.ClientRouting.Dns;
+import org.failoverdashboard.regions.api.inventory.ClientRouting.Endpoint;
 import org.failoverdashboard.regions.api.inventory.ClientRouting.Pooler;
 import org.jspecify.annotations.Nullable;
 
@@ -50,14 +54,68 @@ final class RoutingValidator {
   static DeclaredRouting read(
       @Nullable List<PoolerForm> poolers,
       @Nullable DnsForm dns,
+      @Nullable ClientsForm clients,
       DeclaredRouting oldRouting,
       FieldValidator fields) {
     RoutingValidator validator = new RoutingValidator(oldRouting);
+    List<Pooler> validPoolers =
+        validator.readPoolers(poolers == null ? oldRouting.poolerForms() : poolers, fields);
+    Optional<ClientsForm> clientsForm =
+        Optional.ofNullable(clients == null ? oldRouting.clientsForm() : clients);
+    FieldValidator clientFields = fields.nested("clients");
     return new DeclaredRouting(
         new ClientRouting(
-            validator.readPoolers(poolers == null ? oldRouting.poolerForms() : poolers, fields),
-            validator.readDns(dns == null ? oldRouting.dnsForm() : dns, fields.nested("dns"))),
+            validPoolers,
+            validator.readDns(dns == null ? oldRouting.dnsForm() : dns, fields.nested("dns")),
+            clientsForm
+                .flatMap(form -> validator.readEndpoint(form, validPoolers, clientFields))
+                .orElse(null),
+            clientsForm
+                .map(ClientsForm::haproxyPort)
+                .map(port -> NodeValidator.readPort(clientFields, "haproxy_port", port, 1))
+                .orElse(null),
+            clientsForm
+                .map(ClientsForm::haproxyReadPort)
+                .map(port -> NodeValidator.readPort(clientFields, "haproxy_read_port", port, 1))
+                .orElse(null)),
         validator.secrets);
+  }
+
+  private Optional<Endpoint> readEndpoint(
+      ClientsForm form, List<Pooler> poolers, FieldValidator fields) {
+    boolean hasLogin =
+        Stream.of(form.user(), form.database(), form.password(), form.passwordReference())
+            .anyMatch(Objects::nonNull);
+    HostPort address =
+        form.address() == null
+            ? null
+            : NodeValidator.address(form.address().toLowerCase(Locale.ROOT));
+    if (address == null) {
+      if (form.address() != null || hasLogin) {
+        fields.reject("address", "must be host:port, such as db.example.com:5432");
+      }
+      return Optional.empty();
+    }
+    if (!hasLogin) {
+      if (poolers.stream().anyMatch(pooler -> pooler.address().equals(address))) {
+        fields.reject(
+            "user", "is missing; the route through a pooler can be checked only with a login");
+      }
+      return Optional.of(new Endpoint(address, null, ""));
+    }
+    Endpoint endpoint =
+        new Endpoint(
+            address,
+            fields.validateText("user", form.user()),
+            fields.validateText("database", form.database(), "postgres"));
+    readSecret(
+        endpoint.secretId(),
+        "password",
+        form.password(),
+        form.passwordReference(),
+        form.passwordStored(),
+        fields);
+    return Optional.of(endpoint);
   }
 
   /** Reports poolers and names that another cluster already routes to its own primary. */

@@ -12,7 +12,9 @@ import java.util.function.Function;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.ClusterPort;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.domain.ClusterPorts;
 import org.failoverdashboard.regions.domain.DeclaredCluster;
 import org.failoverdashboard.regions.domain.DeclaredNode;
 import org.failoverdashboard.regions.domain.DeclaredRegion;
@@ -20,6 +22,7 @@ import org.failoverdashboard.regions.domain.InventoryDraft;
 import org.failoverdashboard.regions.domain.PasswordSource;
 import org.failoverdashboard.regions.domain.VersionedInventory;
 import org.failoverdashboard.regions.internal.secrets.StoredNodeCredentials;
+import org.hibernate.Session;
 
 /** All rows of the inventory, read and changed in one transaction. */
 final class InventoryRows {
@@ -28,6 +31,9 @@ final class InventoryRows {
   private final IdGenerator idGenerator;
   private final List<RegionEntity> regions;
   private final List<ClusterEntity> clusters;
+
+  /** Lacks the clusters of an earlier release until the first edit stores their ports. */
+  private final Map<String, ClusterPort> ports;
 
   /** Loads all rows. */
   InventoryRows(EntityManager entityManager, SecretCipher secretCipher, IdGenerator idGenerator) {
@@ -44,6 +50,7 @@ final class InventoryRows {
                 "select c from ClusterEntity c left join fetch c.nodes order by c.name",
                 ClusterEntity.class)
             .getResultList();
+    this.ports = entityManager.unwrap(Session.class).doReturningWork(ClusterPortRows::read);
   }
 
   Optional<RegionEntity> region(String code) {
@@ -72,7 +79,11 @@ final class InventoryRows {
         credentials,
         byCluster(ClusterEntity::patroni),
         byCluster(row -> Optional.of(row.routing())),
-        byCluster(ClusterEntity::cloudNativePg));
+        byCluster(ClusterEntity::cloudNativePg),
+        ClusterPorts.assign(
+            ports,
+            clusters.stream()
+                .collect(toMap(ClusterEntity::name, row -> row.routing().declared().routing()))));
   }
 
   private <T> Map<ClusterId, T> byCluster(Function<ClusterEntity, Optional<T>> property) {
@@ -90,8 +101,17 @@ final class InventoryRows {
         clusters.stream().collect(toMap(ClusterEntity::name, ClusterEntity::version)));
   }
 
+  /** Refuses a draft in which clusters share a port. */
+  Map<String, ClusterPort> portsAfter(InventoryDraft draft) {
+    return ClusterPorts.afterEdit(ports, draft);
+  }
+
   /** Applies a draft. Regions are created first and deleted last, because nodes reference them. */
   void write(InventoryDraft draft) {
+    Map<String, ClusterPort> newPorts = portsAfter(draft);
+    entityManager
+        .unwrap(Session.class)
+        .doWork(connection -> ClusterPortRows.write(connection, ports, newPorts));
     draft.after().regions().forEach(this::write);
     for (DeclaredCluster cluster : draft.after().clusters()) {
       Optional<DeclaredCluster> oldCluster = draft.before().cluster(cluster.name());

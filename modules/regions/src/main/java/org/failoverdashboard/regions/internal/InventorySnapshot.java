@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.ClusterPort;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Region;
@@ -30,10 +31,11 @@ record InventorySnapshot(
     Map<NodeId, StoredNodeCredentials> access,
     Map<ClusterId, StoredPatroni> patroni,
     Map<ClusterId, StoredRouting> clients,
-    Map<ClusterId, CloudNativePgRef> cloudNativePg) {
+    Map<ClusterId, CloudNativePgRef> cloudNativePg,
+    Map<String, ClusterPort> ports) {
 
   static final InventorySnapshot EMPTY =
-      new InventorySnapshot(List.of(), List.of(), Map.of(), Map.of(), Map.of(), Map.of());
+      new InventorySnapshot(List.of(), List.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
 
   InventorySnapshot {
     regions = List.copyOf(regions);
@@ -41,8 +43,9 @@ record InventorySnapshot(
     access = Map.copyOf(access);
     patroni = Map.copyOf(patroni);
     clients = Map.copyOf(clients);
-    // A local copy from an earlier release lacks this field.
+    // A local copy from an earlier release lacks these fields.
     cloudNativePg = cloudNativePg == null ? Map.of() : Map.copyOf(cloudNativePg);
+    ports = ports == null ? Map.of() : Map.copyOf(ports);
   }
 
   DeclaredRouting routing(ClusterId id) {
@@ -110,7 +113,13 @@ record InventorySnapshot(
 
   private InventorySnapshot mapClusters(UnaryOperator<Cluster> mapper) {
     return new InventorySnapshot(
-        regions, clusters.stream().map(mapper).toList(), access, patroni, clients, cloudNativePg);
+        regions,
+        clusters.stream().map(mapper).toList(),
+        access,
+        patroni,
+        clients,
+        cloudNativePg,
+        ports);
   }
 
   /** Converts the snapshot to its declared form. */

@@ -104,7 +104,10 @@ public class InventoryStore implements MemoryInventory.Source {
   }
 
   InventoryDraft createDraft(InventoryEdit edit) {
-    return createDraft(edit, loadRows());
+    InventoryRows rows = loadRows();
+    InventoryDraft draft = createDraft(edit, rows);
+    var _ = rows.portsAfter(draft);
+    return draft;
   }
 
   /** Ends all expired pauses and maintenance periods and returns the edits. */

@@ -11,6 +11,7 @@ import org.failoverdashboard.regions.api.inventory.ClientRouting;
 import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.ClusterPort;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -142,6 +143,11 @@ final class MemoryInventory implements Inventory {
   /** Returns the inventory if it came from the control database. */
   Optional<InventorySnapshot> confirmedSnapshot() {
     return origin == Origin.CONTROL_DATABASE ? Optional.of(snapshot) : Optional.empty();
+  }
+
+  @Override
+  public Optional<ClusterPort> port(String cluster) {
+    return Optional.ofNullable(snapshot.ports().get(cluster));
   }
 
   @Override

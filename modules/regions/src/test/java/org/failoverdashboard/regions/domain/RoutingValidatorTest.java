@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.failoverdashboard.regions.api.edits.ClientsForm;
 import org.failoverdashboard.regions.api.edits.DnsForm;
 import org.failoverdashboard.regions.api.edits.PoolerForm;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RoutingValidatorTest {
   private static PoolerForm pooler(
@@ -30,7 +33,7 @@ class RoutingValidatorTest {
       @Nullable List<PoolerForm> poolers, @Nullable DnsForm dns, DeclaredRouting before) {
     ViolationCollector violations = new ViolationCollector("");
     DeclaredRouting routing =
-        RoutingValidator.read(poolers, dns, before, new FieldValidator(violations, ""));
+        RoutingValidator.read(poolers, dns, null, before, new FieldValidator(violations, ""));
     violations.throwIfAny();
     return routing;
   }
@@ -88,5 +91,41 @@ class RoutingValidatorTest {
     assertThat(rejectedFields).isEmpty();
     RoutingValidator.rejectShared(cluster, cluster, (field, _) -> rejectedFields.add(field));
     assertThat(rejectedFields).containsExactly("poolers", "dns");
+  }
+
+  private static DeclaredRouting readAddress(
+      String address, @Nullable String user, @Nullable String password, DeclaredRouting before) {
+    ViolationCollector violations = new ViolationCollector("");
+    DeclaredRouting routing =
+        RoutingValidator.read(
+            null,
+            null,
+            new ClientsForm(address, 6000, 6001, user, null, password, null, true),
+            before,
+            new FieldValidator(violations, ""));
+    violations.throwIfAny();
+    return DeclaredRouting.fromJson(routing.toJson());
+  }
+
+  @Test
+  void clientLoginIsKeptOnlyForItsAddress() {
+    DeclaredRouting withLogin = readAddress("lb:6000", "probe", "hunter2", stored);
+
+    assertThat(withLogin.toJson()).contains("lb:6000").doesNotContain("hunter2");
+    assertThat(read(null, null, withLogin)).isEqualTo(withLogin);
+    assertThatThrownBy(() -> readAddress("other:6000", "probe", null, withLogin))
+        .hasMessageContaining("must be entered again");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "lb, clients.address",
+    "lb:0, clients.address",
+    "lb:70000, clients.address",
+    "l b:1, clients.address",
+    "pool:6432, clients.user"
+  })
+  void rejectsUnusableClientAddress(String address, String field) {
+    assertThatThrownBy(() -> readAddress(address, null, null, stored)).hasMessageContaining(field);
   }
 }

@@ -19,6 +19,7 @@ import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.ClusterPort;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
@@ -91,7 +92,8 @@ class InventoryFileTest {
 {"poolers": [{"host": "pool", "user": "u", "databases": ["app"], "password_stored": true}]}
 """),
                 ByteBuffer.wrap(new byte[] {1}))),
-        Map.of(cluster, new CloudNativePgRef("local", "databases", "orders")));
+        Map.of(cluster, new CloudNativePgRef("local", "databases", "orders")),
+        Map.of("gone", new ClusterPort(5432, 5433, true, "gone-1")));
   }
 
   @Test
@@ -108,7 +110,8 @@ class InventoryFileTest {
   @Test
   @SuppressWarnings("NullAway") // Jackson passes null for a missing field
   void copyFromAnEarlierReleaseHasNoCloudNativePgField() {
-    assertThat(new InventorySnapshot(List.of(), List.of(), Map.of(), Map.of(), Map.of(), null))
+    assertThat(
+            new InventorySnapshot(List.of(), List.of(), Map.of(), Map.of(), Map.of(), null, null))
         .isEqualTo(InventorySnapshot.EMPTY);
   }
 

@@ -70,6 +70,7 @@ class MemoryInventoryTest {
         Map.of(N1, new StoredNodeCredentials("observer", "postgres", "env:PW", null)),
         Map.of(),
         Map.of(),
+        Map.of(),
         Map.of());
   }
 
@@ -225,6 +226,7 @@ class MemoryInventoryTest {
         snapshot.clusters().stream().map(change).toList(),
         snapshot.access(),
         snapshot.patroni(),
+        Map.of(),
         Map.of(),
         Map.of());
   }

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import org.failoverdashboard.common.events.Actor;
@@ -282,7 +283,7 @@ class ClientRoutingIT extends DedicatedLab {
                 .toList());
     Credentials login = lab.cluster.writer();
     List<String> settings =
-        ConnectionSetting.of(fencedFirst, 9480).stream()
+        ConnectionSetting.of(fencedFirst, Optional.empty(), 9480).stream()
             .map(
                 it -> it.text().replace("USER", login.user()).replace("DATABASE", login.database()))
             .toList();

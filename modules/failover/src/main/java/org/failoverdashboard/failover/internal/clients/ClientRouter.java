@@ -26,11 +26,13 @@ import org.failoverdashboard.core.api.ClientProblem.Cause;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.supervise.Poolers;
 import org.failoverdashboard.failover.api.ClientPaths;
+import org.failoverdashboard.failover.api.ClientPaths.AddressStatus;
 import org.failoverdashboard.failover.api.ClientPaths.DnsStatus;
 import org.failoverdashboard.failover.api.ClientPaths.PoolerStatus;
 import org.failoverdashboard.failover.internal.FailoverErrorLog;
 import org.failoverdashboard.regions.api.inventory.ClientRouting;
 import org.failoverdashboard.regions.api.inventory.ClientRouting.Dns;
+import org.failoverdashboard.regions.api.inventory.ClientRouting.Endpoint;
 import org.failoverdashboard.regions.api.inventory.ClientRouting.Pooler;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -39,8 +41,8 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a controller for each declared pooler and DNS name, on its own thread, so that an
- * unresponsive one delays no other.
+ * Runs a controller for each declared pooler, DNS name and client address, on its own thread, so
+ * that an unresponsive one delays no other.
  */
 @SingletonBean
 public final class ClientRouter implements Poolers, ClientPaths {
@@ -53,6 +55,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
           Cause.POOLER_PAUSED,
           Cause.POOLER_MISROUTED,
           Cause.POOLER_UNVERIFIED,
+          Cause.ADDRESS_UNVERIFIED,
           Cause.DNS_NOT_UPDATED);
 
   private static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
@@ -68,6 +71,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
   private static final class Routes {
     final Map<HostPort, PoolerController> poolers = new ConcurrentHashMap<>();
     final AtomicReference<@Nullable DnsController> dns = new AtomicReference<>();
+    final AtomicReference<@Nullable AddressMonitor> address = new AtomicReference<>();
     final Set<Semaphore> signals = ConcurrentHashMap.newKeySet();
     final Map<Cause, Long> graceEndNanos = new ConcurrentHashMap<>();
     volatile @Nullable Cluster last;
@@ -101,6 +105,9 @@ public final class ClientRouter implements Poolers, ClientPaths {
         routing.poolers().forEach(pooler -> startPooler(cluster, routes, pooler));
         if (routing.dns() != null) {
           startDns(cluster, routes, routing.dns());
+        }
+        if (routing.endpoint() != null) {
+          startAddressMonitor(cluster, routes, routing.endpoint());
         }
         if (!cluster.equals(routes.last)) {
           routes.last = cluster;
@@ -146,6 +153,27 @@ public final class ClientRouter implements Poolers, ClientPaths {
         () -> dns.equals(configuredRouting(cluster.id()).dns()),
         controller::reconcile,
         () -> routes.dns.set(null));
+  }
+
+  private void startAddressMonitor(Cluster cluster, Routes routes, Endpoint endpoint) {
+    if (routes.address.get() != null) {
+      return;
+    }
+    AddressMonitor monitor =
+        new AddressMonitor(
+            new AddressProbe(
+                cluster.id(),
+                endpoint,
+                new CancelProbe(endpoint.address(), threads, context.time()),
+                context));
+    routes.address.set(monitor);
+    startController(
+        cluster,
+        routes,
+        "check the client address",
+        () -> endpoint.equals(configuredRouting(cluster.id()).endpoint()),
+        monitor::check,
+        () -> routes.address.set(null));
   }
 
   private void startController(
@@ -258,6 +286,11 @@ public final class ClientRouter implements Poolers, ClientPaths {
   }
 
   @Override
+  public Optional<AddressStatus> address(ClusterId cluster) {
+    return findRoutes(cluster).map(routes -> routes.address.get()).map(AddressMonitor::status);
+  }
+
+  @Override
   public List<DnsStatus> names(ClusterId cluster) {
     return findRoutes(cluster)
         .map(routes -> routes.dns.get())
@@ -274,9 +307,11 @@ public final class ClientRouter implements Poolers, ClientPaths {
       return List.of();
     }
     List<ClientProblem> allProblems =
-        Stream.concat(
-                poolers(cluster).stream().flatMap(it -> it.problems().stream()),
-                names(cluster).stream().flatMap(it -> it.problems().stream()))
+        Stream.of(
+                poolers(cluster).stream().map(PoolerStatus::problems),
+                names(cluster).stream().map(DnsStatus::problems),
+                address(cluster).stream().map(AddressStatus::problems))
+            .flatMap(lists -> lists.flatMap(List::stream))
             .distinct()
             .toList();
     routes

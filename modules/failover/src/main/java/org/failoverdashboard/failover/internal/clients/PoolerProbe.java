@@ -1,24 +1,18 @@
 package org.failoverdashboard.failover.internal.clients;
 
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.core.api.ClientProblem.Cause;
 import org.failoverdashboard.failover.api.ClientPaths.PoolerStatus;
 import org.failoverdashboard.failover.internal.clients.PgBouncerConsole.Database;
-import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.ClientRouting.Pooler;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -177,10 +171,6 @@ final class PoolerProbe {
     }
   }
 
-  /**
-   * Behind a proxy, the start time identifies a server. It needs no privilege and is independent of
-   * address translation.
-   */
   private Optional<Node> findDestination(Database database) throws SQLException {
     Optional<Node> directNode = clusterNodes().stream().filter(database::pointsAt).findFirst();
     if (directNode.isPresent() || pooler.configFile() != null) {
@@ -192,23 +182,8 @@ final class PoolerProbe {
                 new SQLException(
                     "it connects to %s:%d; declare that address as its proxy"
                         .formatted(database.host(), database.port())));
-    try (Connection serverConnection =
-        PgBouncerConsole.connect(
-            proxyAddress,
-            new Credentials(pooler.user(), password, database.target()),
-            context.inventory().tls(),
-            Map.of())) {
-      Instant startTime =
-          Sql.one(
-              serverConnection,
-              "select pg_catalog.pg_postmaster_start_time()",
-              row -> row.getObject(1, OffsetDateTime.class).toInstant());
-      return context.nodes(cluster).stream()
-          .filter(node ->
-              node.lastKnown().filter(state -> state.startedAt().equals(startTime)).isPresent())
-          .map(NodeObservations::node)
-          .findFirst();
-    }
+    return context.identifyServer(
+        cluster, proxyAddress, new Credentials(pooler.user(), password, database.target()));
   }
 
   private List<Node> clusterNodes() {

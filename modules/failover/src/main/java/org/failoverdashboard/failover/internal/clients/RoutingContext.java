@@ -1,13 +1,19 @@
 package org.failoverdashboard.failover.internal.clients;
 
 import jakarta.inject.Inject;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
@@ -15,7 +21,9 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.operations.ManagerClient;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 
@@ -24,6 +32,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 public record RoutingContext(
     Inventory inventory,
     MonitoringService monitoring,
+    NodeConnections connections,
     RouteStore store,
     Leadership leadership,
     ManagerClient managers,
@@ -57,6 +66,27 @@ public record RoutingContext(
   boolean acceptsWrites(ClusterId cluster, Node node) {
     return nodes(cluster).stream()
         .anyMatch(it -> it.node().id().equals(node.id()) && it.acceptsWrites());
+  }
+
+  /**
+   * Logs in at an address, and returns the node that responds. The start time identifies it, needs
+   * no privilege and is independent of address translation.
+   */
+  Optional<Node> identifyServer(ClusterId cluster, HostPort address, Credentials login)
+      throws SQLException {
+    try (Connection connection =
+        PgBouncerConsole.connect(address, login, inventory.tls(), Map.of())) {
+      Instant startTime =
+          Sql.one(
+              connection,
+              "select pg_catalog.pg_postmaster_start_time()",
+              row -> row.getObject(1, OffsetDateTime.class).toInstant());
+      return nodes(cluster).stream()
+          .filter(node ->
+              node.lastKnown().filter(state -> state.startedAt().equals(startTime)).isPresent())
+          .map(NodeObservations::node)
+          .findFirst();
+    }
   }
 
   long deadlineAfter(Duration delay) {

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param awaitingProtection whether the primary changed and the cluster is not protected again yet
  * @param lossUnreviewed whether acknowledged commits may be lost and no user has reviewed that
  * @param lossReview null until a user has reviewed the loss
+ * @param clientOutageMs from the start of the write downtime until the address that applications
+ *     use led to the primary; null if it was not measured
  */
 public record Incident(
     UUID id,
@@ -47,7 +49,8 @@ public record Incident(
     @Nullable String region,
     boolean awaitingProtection,
     boolean lossUnreviewed,
-    @Nullable LossReview lossReview) {
+    @Nullable LossReview lossReview,
+    @Nullable Long clientOutageMs) {
 
   /** Creates an incident that awaits neither protection nor a loss review. */
   public Incident(
@@ -84,6 +87,7 @@ public record Incident(
         region,
         false,
         false,
+        null,
         null);
   }
 

@@ -43,6 +43,9 @@ final class DowntimeCalculator {
   }
 
   private static Instant outageEnd(Incident incident, Instant from, Instant now) {
+    if (incident.clientOutageMs() != null) {
+      return from.plusMillis(incident.clientOutageMs());
+    }
     if (incident.rtoMs() != null) {
       return from.plusMillis(incident.rtoMs());
     }

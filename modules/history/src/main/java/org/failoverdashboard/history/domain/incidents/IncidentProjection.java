@@ -69,7 +69,9 @@ public final class IncidentProjection {
   public static boolean affectsIncident(DomainEvent event) {
     return toStep(event).isPresent()
         || (event.incident() != null
-            && (event.type().equals(ASSIGNED_TYPE) || ClosureEvents.includes(event)));
+            && (event.type().equals(ASSIGNED_TYPE)
+                || ClosureEvents.includes(event)
+                || event.type().equals(ClientOutage.EVENT_TYPE)));
   }
 
   /**
@@ -138,7 +140,8 @@ public final class IncidentProjection {
             .orElse(null),
         replacement.isPresent() && !ClosureEvents.protectionWaitEnded(events),
         replacement.isPresent() && review.isEmpty() && mayHaveLostCommits(steps, kind),
-        review.orElse(null));
+        review.orElse(null),
+        ClientOutage.recorded(events).orElse(null));
   }
 
   /**

@@ -19,6 +19,7 @@ import org.redisson.client.codec.StringCodec;
  *   <li>{@code failover:observers:{cluster}}: the instances that monitor the cluster, scored by
  *       their last write in epoch milliseconds;
  *   <li>{@code failover:changes}: a topic of {@link SharedViewMessage} messages;
+ *   <li>{@code failover:polls}: a topic of the load balancer polls that each instance received;
  *   <li>{@code failover:inventory}: a topic whose messages name an instance that edited the
  *       inventory, so that the others refresh it.
  * </ul>
@@ -30,6 +31,7 @@ final class RedisKeyLayout {
   static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
   static final String CHANGES_TOPIC = "failover:changes";
   static final String INVENTORY_TOPIC = "failover:inventory";
+  static final String POLLS_TOPIC = "failover:polls";
 
   private RedisKeyLayout() {}
 

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.sharing.PollChannel;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
@@ -28,7 +29,7 @@ import org.redisson.client.codec.StringCodec;
  * <p>A view that cannot be written is dropped. The next change or periodic renewal writes a newer
  * one, so the state converges once Redis is available again.
  */
-public final class RedisLiveStore implements RedisHealth, AutoCloseable {
+public final class RedisLiveStore implements RedisHealth, PollChannel, AutoCloseable {
   private static final Logger LOG = System.getLogger(RedisLiveStore.class.getName());
   private static final Duration PING_TIMEOUT = Duration.ofMillis(300);
   private static final Duration PING_CACHE_TTL = Duration.ofSeconds(1);
@@ -51,6 +52,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private final AtomicBoolean subscribed = new AtomicBoolean();
   private volatile boolean connected;
   private volatile boolean closed;
+  private volatile Consumer<String> pollListener = _ -> {};
   private boolean writesFailing;
   private @Nullable Ping lastPing;
 
@@ -91,6 +93,9 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
       redis
           .getTopic(RedisKeyLayout.CHANGES_TOPIC, StringCodec.INSTANCE)
           .addListener(String.class, (_, message) -> listener.accept(message));
+      redis
+          .getTopic(RedisKeyLayout.POLLS_TOPIC, StringCodec.INSTANCE)
+          .addListener(String.class, (_, message) -> pollListener.accept(message));
       redis
           .getTopic(RedisKeyLayout.INVENTORY_TOPIC, StringCodec.INSTANCE)
           .addListener(
@@ -137,18 +142,26 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
 
   /** Notifies the other instances of an inventory edit, without blocking. */
   void publishInventoryEdit() {
+    publish(RedisKeyLayout.INVENTORY_TOPIC, monitoring.instanceName());
+  }
+
+  @Override
+  public void publishPolls(String message) {
+    publish(RedisKeyLayout.POLLS_TOPIC, message);
+  }
+
+  @Override
+  public void receivePolls(Consumer<String> listener) {
+    pollListener = listener;
+  }
+
+  private void publish(String topic, String message) {
     threads
         .newThread(() -> {
           try {
-            redis
-                .getTopic(RedisKeyLayout.INVENTORY_TOPIC, StringCodec.INSTANCE)
-                .publish(monitoring.instanceName());
+            redis.getTopic(topic, StringCodec.INSTANCE).publish(message);
           } catch (RuntimeException failure) {
-            LOG.log(
-                Level.DEBUG,
-                "Cannot publish an inventory edit; other instances will see it at their"
-                    + " next refresh",
-                failure);
+            LOG.log(Level.DEBUG, "Cannot publish to " + topic, failure);
           }
         })
         .start();

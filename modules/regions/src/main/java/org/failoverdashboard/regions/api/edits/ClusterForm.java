@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param dns the DNS names. Omitted keeps them and an empty object removes them
  * @param cloudnativepg the resource in {@link CloudNativePgRef} format. Omitted keeps the current
  *     value and empty removes it
+ * @param clients the address that applications use. Omitted keeps it and an empty object removes it
  */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 public record ClusterForm(
@@ -31,7 +32,8 @@ public record ClusterForm(
     @Nullable List<NodeForm> nodes,
     @Nullable List<PoolerForm> poolers,
     @Nullable DnsForm dns,
-    @Nullable String cloudnativepg) {
+    @Nullable String cloudnativepg,
+    @Nullable ClientsForm clients) {
 
   /** Creates a form that leaves the poolers and DNS names unchanged. */
   public ClusterForm(
@@ -41,7 +43,7 @@ public record ClusterForm(
       @Nullable List<String> tags,
       @Nullable String patroniUrl,
       @Nullable List<NodeForm> nodes) {
-    this(name, policy, paused, tags, patroniUrl, nodes, null, null, null);
+    this(name, policy, paused, tags, patroniUrl, nodes, null, null, null, null);
   }
 
   /** Creates a form that leaves the Patroni address unchanged. */
@@ -56,11 +58,12 @@ public record ClusterForm(
 
   public ClusterForm withName(String newName) {
     return new ClusterForm(
-        newName, policy, paused, tags, patroni, nodes, poolers, dns, cloudnativepg);
+        newName, policy, paused, tags, patroni, nodes, poolers, dns, cloudnativepg, clients);
   }
 
   public ClusterForm withPatroni(@Nullable String url) {
-    return new ClusterForm(name, policy, paused, tags, url, nodes, poolers, dns, cloudnativepg);
+    return new ClusterForm(
+        name, policy, paused, tags, url, nodes, poolers, dns, cloudnativepg, clients);
   }
 
   @Override

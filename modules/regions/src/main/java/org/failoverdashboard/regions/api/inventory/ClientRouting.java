@@ -5,9 +5,19 @@ import java.util.Map;
 import org.failoverdashboard.common.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
-/** The poolers and DNS names through which applications reach a cluster. Contains no secrets. */
-public record ClientRouting(List<Pooler> poolers, @Nullable Dns dns) {
-  public static final ClientRouting NONE = new ClientRouting(List.of(), null);
+/**
+ * The poolers, DNS names and address through which applications reach a cluster. Contains no
+ * secrets.
+ *
+ * @param haproxyPort as a user has chosen it; {@link Inventory#port} has the one in effect
+ */
+public record ClientRouting(
+    List<Pooler> poolers,
+    @Nullable Dns dns,
+    @Nullable Endpoint endpoint,
+    @Nullable Integer haproxyPort,
+    @Nullable Integer haproxyReadPort) {
+  public static final ClientRouting NONE = new ClientRouting(List.of(), null, null, null, null);
 
   public ClientRouting {
     poolers = List.copyOf(poolers);
@@ -67,6 +77,18 @@ public record ClientRouting(List<Pooler> poolers, @Nullable Dns dns) {
     /** Includes the names, so that an edit cannot use the stored key to overwrite other records. */
     public String secretId() {
       return "dns " + server + " " + String.join(" ", names());
+    }
+  }
+
+  /**
+   * The address to which applications send writes.
+   *
+   * @param user null if the route is checked without a login
+   */
+  public record Endpoint(HostPort address, @Nullable String user, String database) {
+    /** Names the address, so that an edit cannot redirect the password. */
+    public String secretId() {
+      return "clients " + address;
     }
   }
 }

@@ -56,6 +56,11 @@ public interface Inventory {
     return false;
   }
 
+  /** Returns the HAProxy ports of the cluster with this name, even if it was deleted. */
+  default Optional<ClusterPort> port(String cluster) {
+    return Optional.empty();
+  }
+
   /** Returns the cluster's poolers and DNS names. */
   default ClientRouting clientRouting(ClusterId cluster) {
     return ClientRouting.NONE;

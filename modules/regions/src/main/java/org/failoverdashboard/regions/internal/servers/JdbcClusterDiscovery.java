@@ -4,12 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
-import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -24,6 +18,7 @@ import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.network.LocalAddress;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.edits.ClusterDiscovery;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
@@ -107,7 +102,8 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
         DiscoveryForms.seed(
             new DiscoveryForm(
                 null, hostOrLocalhost, port, database, user, null, null, null, null, null, null));
-    String localAddress = host == null ? localAddress() : localAddress(serverNode.address());
+    String localAddress =
+        host == null ? LocalAddress.any() : LocalAddress.towards(serverNode.address());
     return NodeSetupScript.of(
             serverNode.user(), serverNode.database(), localAddress, serverNode.address().port())
         .withInContainer(runsInContainer());
@@ -193,38 +189,5 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
       return new Answer.QueryFailed(
           ConnectionErrorTranslator.translate(failure, address, credentials).reason());
     }
-  }
-
-  /**
-   * Returns the local address on the route to a server, ignoring NAT. Connecting a datagram socket
-   * sends no packets (udp(7)).
-   */
-  private static String localAddress(HostPort server) {
-    InetSocketAddress targetAddress = new InetSocketAddress(server.host(), server.port());
-    try (DatagramSocket socket = new DatagramSocket()) {
-      socket.connect(targetAddress);
-      return formatAddress(socket.getLocalAddress());
-    } catch (IOException | RuntimeException noRoute) {
-      return localAddress();
-    }
-  }
-
-  /** Returns a local address, falling back to loopback. */
-  private static String localAddress() {
-    try {
-      return NetworkInterface.networkInterfaces()
-          .flatMap(NetworkInterface::inetAddresses)
-          .filter(it -> !it.isLoopbackAddress() && !it.isLinkLocalAddress())
-          .map(JdbcClusterDiscovery::formatAddress)
-          .min((first, other) -> Boolean.compare(first.contains(":"), other.contains(":")))
-          .orElse("127.0.0.1");
-    } catch (SocketException socketFailure) {
-      return "127.0.0.1";
-    }
-  }
-
-  /** Without the name of the interface, which follows a percent sign. */
-  private static String formatAddress(InetAddress address) {
-    return address.getHostAddress().split("%", 2)[0];
   }
 }

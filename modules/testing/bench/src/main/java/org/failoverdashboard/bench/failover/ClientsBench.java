@@ -166,7 +166,9 @@ public final class ClientsBench {
     dashboard.importInventory(inventory ->
         new InventoryForm(
             inventory.regions(),
-            List.of(new ClusterForm("bench", null, null, null, null, null, poolers, null, null))));
+            List.of(
+                new ClusterForm(
+                    "bench", null, null, null, null, null, poolers, null, null, null))));
     await(
         "the poolers lead to the primary",
         () ->

@@ -1,0 +1,123 @@
+package org.failoverdashboard.failover.internal.clients;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.api.ClientProblem;
+import org.failoverdashboard.failover.api.ClientPaths.AddressStatus;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/** Tests the address that applications use, regularly and after each change of primary. */
+final class AddressMonitor {
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration EXPLANATION_INTERVAL = Duration.ofSeconds(15);
+  private static final int CONNECTIONS = 3;
+
+  /** After a change, tests follow each other closely for this long, to measure the outage. */
+  private static final Duration FAST_PERIOD = Duration.ofSeconds(5);
+
+  private static final Duration FAST_INTERVAL = Duration.ofMillis(100);
+
+  private final AddressProbe probe;
+  private final RoutingContext context;
+  private final RouteHistory history;
+  private final String address;
+  private @Nullable NodeId testedPrimary;
+  private @Nullable ClientProblem misrouted;
+  private long nextTestNanos;
+  private long nextExplanationNanos;
+  private long fastUntilNanos;
+  private volatile AddressStatus status;
+
+  AddressMonitor(AddressProbe probe) {
+    this.probe = probe;
+    this.context = probe.context();
+    this.history = new RouteHistory(context.time().now());
+    this.address = probe.endpoint().address().toString();
+    this.status = new AddressStatus(address, null, null, List.of());
+    this.fastUntilNanos = context.time().nanoTime();
+  }
+
+  /** Any thread may call this. */
+  AddressStatus status() {
+    return status;
+  }
+
+  void check() throws InterruptedException {
+    testIfDue();
+    while (isMeasuring()) {
+      context.time().sleep(FAST_INTERVAL);
+      testIfDue();
+    }
+  }
+
+  private boolean isMeasuring() {
+    return history.awaitsFirstSuccess() && !context.hasPassed(fastUntilNanos);
+  }
+
+  private void testIfDue() {
+    Node primary =
+        context
+            .primary(probe.cluster())
+            .filter(node -> context.acceptsWrites(probe.cluster(), node))
+            .orElse(null);
+    if (misrouted != null && context.primary(probe.cluster()).isEmpty()) {
+      // The cluster now follows another one, so no route can be wrong.
+      misrouted = null;
+      publish(null, null);
+    }
+    NodeId primaryId = primary == null ? null : primary.id();
+    if (!Objects.equals(primaryId, testedPrimary)) {
+      testedPrimary = primaryId;
+      history.reset();
+      fastUntilNanos = context.deadlineAfter(FAST_PERIOD);
+      publish(null, misrouted);
+    }
+    if (primary == null || (history.isConfirmed() && !context.hasPassed(nextTestNanos))) {
+      return;
+    }
+    nextTestNanos = context.deadlineAfter(INTERVAL);
+    try {
+      test(primary);
+      publish(history.isConfirmed() ? primary.name() : null, misrouted);
+    } catch (SQLException failure) {
+      publish(
+          null,
+          Objects.requireNonNullElse(
+              misrouted,
+              new ClientProblem(
+                  ClientProblem.Cause.ADDRESS_UNVERIFIED,
+                  address,
+                  RoutingContext.describe(failure))));
+    }
+  }
+
+  private void test(Node primary) throws SQLException {
+    long startNanos = context.time().nanoTime();
+    if (probe.reaches(
+        primary,
+        history.awaitsFirstSuccess() ? 1 : CONNECTIONS,
+        isMeasuring() ? FAST_INTERVAL : TIMEOUT)) {
+      history.recordSuccess(context.time().now());
+      if (history.isConfirmed()) {
+        misrouted = null;
+      }
+    } else if (history.recordFailure(startNanos)
+        && (misrouted == null || context.hasPassed(nextExplanationNanos))) {
+      misrouted =
+          new ClientProblem(ClientProblem.Cause.ADDRESS_MISROUTED, address, probe.explain(primary));
+      nextExplanationNanos = context.deadlineAfter(EXPLANATION_INTERVAL);
+    }
+  }
+
+  private void publish(@Nullable String routedTo, @Nullable ClientProblem problem) {
+    status =
+        new AddressStatus(
+            address, routedTo, history.lastInterruption(), Stream.ofNullable(problem).toList());
+  }
+}

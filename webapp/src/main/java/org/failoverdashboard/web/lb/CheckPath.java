@@ -1,0 +1,46 @@
+package org.failoverdashboard.web.lb;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.failoverdashboard.failover.api.LoadBalancerPolls;
+import org.failoverdashboard.monitoring.api.routing.RoutingDecision.TrafficType;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.jspecify.annotations.Nullable;
+
+/** The names in a load balancer's request, which need not be in the inventory. */
+record CheckPath(String cluster, String node, TrafficType question) {
+  private static final Pattern PATTERN =
+      Pattern.compile("/clusters/([\\w.-]{1,100})/nodes/([\\w.-]{1,100})/([a-z]+)");
+
+  /** Parses a path such as {@code /clusters/orders/nodes/orders-1/primary}. */
+  static Optional<CheckPath> parse(@Nullable String path) {
+    return Optional.ofNullable(path)
+        .map(PATTERN::matcher)
+        .filter(Matcher::matches)
+        .flatMap(match ->
+            TrafficType.named(match.group(3))
+                .map(type -> new CheckPath(match.group(1), match.group(2), type)));
+  }
+
+  /** Returns empty unless the node is monitored. */
+  Optional<LoadBalancerCheck> resolve(LiveClusterViews live) {
+    return live.cluster(cluster)
+        .flatMap(view ->
+            view.nodes().stream()
+                .filter(it -> it.name().equals(node))
+                .findFirst()
+                .map(it -> new LoadBalancerCheck(view, it, question)));
+  }
+
+  /**
+   * Only polls for writes count, because a pool for reads may leave nodes out on purpose. Names of
+   * clusters that never existed would use unlimited memory.
+   */
+  void recordIn(LoadBalancerPolls polls, Inventory inventory, String client) {
+    if (question == TrafficType.PRIMARY && inventory.port(cluster).isPresent()) {
+      polls.record(new LoadBalancerPolls.Poll(cluster, node, client));
+    }
+  }
+}
