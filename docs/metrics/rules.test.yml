@@ -177,6 +177,7 @@ tests:
       - {series: 'failover_readiness_findings{check="archive-gap", instance="one"}', values: 1x20}
       - {series: 'failover_readiness_findings{check="archiving-stopped", instance="one"}', values: 1x20}
       - {series: 'failover_readiness_findings{check="protection-lost", instance="one"}', values: 1x20}
+      - {series: 'failover_readiness_findings{check="primary-unrouted", instance="one"}', values: 1x20}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 2m
@@ -187,3 +188,4 @@ tests:
           - {labels: '{alertname="FailoverArchiveGap"}', value: 1}
           - {labels: '{alertname="FailoverArchivingStopped"}', value: 1}
           - {labels: '{alertname="FailoverProtectionLost"}', value: 1}
+          - {labels: '{alertname="FailoverClientsMisrouted"}', value: 1}

@@ -96,6 +96,14 @@ groups:
           summary: A WAL archiver fails or hangs
           description: WAL accumulates, and backups cannot be recovered to the present. The Readiness page names the server.
           runbook_url: docs/operations/monitoring.md#archiving-fails
+      - alert: FailoverClientsMisrouted
+        expr: max(failover_readiness_findings{check=~"primary-unrouted|client-address-misrouted|pooler-misrouted"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Applications do not reach a primary
+          description: Writes fail or reach a wrong server. The Readiness page names the cluster and the route.
+          runbook_url: docs/operations/monitoring.md#clients-misrouted
       - alert: FailoverProtectionLost
         expr: max(failover_readiness_findings{check="protection-lost"}) > 0
         for: 1m
