@@ -69,6 +69,22 @@ final class PauseAfterRestore implements BackupLoader.Amendment {
   private static final String HOLD_MOVES_SQL =
       "update region_move set held = true where ended_at is null and not held returning id::text";
 
+  /**
+   * A rebuild runs even in a paused cluster. Jobs are canceled, because their plans may be out of
+   * date.
+   */
+  private static final String CANCEL_JOBS_SQL =
+      """
+      update maintenance_job
+         set state = 'CANCELED', ended_at = ?, revision = revision + 1,
+             progress = (progress - 'copy') || jsonb_build_object('detail', ?::text)
+       where ended_at is null
+      returning (select name from cluster where cluster.id = cluster_id), id::text, request ->> 'kind'\
+      """;
+
+  private static final String CANCEL_REJOIN_RETRIES_SQL =
+      "update rejoin_failure set retry_requested = false";
+
   private final BackupManifest manifest;
   private final IdGenerator idGenerator;
   private final Time time;
@@ -81,8 +97,8 @@ final class PauseAfterRestore implements BackupLoader.Amendment {
   }
 
   /**
-   * Pauses all clusters and region moves, and abandons running and scheduled operations, before the
-   * restore commits. The schema is still that of the backup.
+   * Pauses all clusters and region moves, and ends jobs and running and scheduled operations,
+   * before the restore commits. The schema is still that of the backup.
    */
   @Override
   public void amend(Connection connection) throws SQLException {
@@ -117,6 +133,30 @@ final class PauseAfterRestore implements BackupLoader.Amendment {
         addEvent(
             at, "system", "fleet.region_move_changed", from + ": paused", Map.of("move", moveId));
       }
+    }
+    if (manifest.hasColumn("maintenance_job", "ended_at")) {
+      cancelJobs(connection, at, "The job was canceled, because it was " + from + ".");
+    }
+    if (manifest.hasColumn("rejoin_failure", "retry_requested")) {
+      Sql.execute(connection, CANCEL_REJOIN_RETRIES_SQL);
+    }
+  }
+
+  private void cancelJobs(Connection connection, Instant at, String reason) throws SQLException {
+    record Job(String cluster, String id, String kind) {}
+    for (Job job :
+        Sql.list(
+            connection,
+            CANCEL_JOBS_SQL,
+            row -> new Job(row.getString(1), row.getString(2), row.getString(3)),
+            at,
+            reason)) {
+      addEvent(
+          at,
+          DomainEvent.clusterStream(job.cluster()),
+          "cluster.job_canceled",
+          reason,
+          Map.of("job", job.id(), "kind", job.kind()));
     }
   }
 

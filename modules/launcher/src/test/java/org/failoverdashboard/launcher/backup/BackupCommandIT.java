@@ -132,6 +132,13 @@ class BackupCommandIT {
           values ('%s', 'EVACUATE', 'eu', '{eu}', 'Works', 'person', 'ann', '')\
           """
               .formatted(node));
+      statement.execute(
+          """
+          insert into maintenance_job (id, cluster_id, request, progress, ordered_kind, ordered_by, request_digest)
+          values ('%1$s', '%2$s', '{"kind": "REBUILD"}', '{}', 'person', 'ann', '');
+          insert into rejoin_failure values ('%1$s', 'no route to host', true)\
+          """
+              .formatted(node, cluster));
       connection.commit();
     }
     StandaloneHistory history = new StandaloneHistory(controlDatabase, "here", TIME);
@@ -197,8 +204,9 @@ class BackupCommandIT {
     assertThat(queryStrings(restoredDatabase, "select held::text from region_move"))
         .containsExactly("true");
     assertThat(
-            queryStrings(restoredDatabase, "select type from event order by position desc limit 6"))
+            queryStrings(restoredDatabase, "select type from event order by position desc limit 7"))
         .containsExactly(
+            "cluster.job_canceled",
             "fleet.region_move_changed",
             "order.abandoned",
             "order.abandoned",
@@ -206,6 +214,44 @@ class BackupCommandIT {
             "cluster.paused",
             "system.restored");
     assertThat(StandaloneHistory.verify(restoredDatabase, null).intact()).isTrue();
+  }
+
+  @Test
+  void restoreLeavesNoPendingWork() throws Exception {
+    assertNoPendingWork(restore(file, pauseAfterRestore(manifest)));
+  }
+
+  @Test
+  void documentedRecoverySqlLeavesNoPendingWork() throws Exception {
+    String manual = Files.readString(Path.of("../../docs/operations/backup-and-upgrade.md"));
+    DataSource restoredDatabase = restore(file);
+
+    SqlClient.on(restoredDatabase)
+        .execute(
+            manual.substring(manual.indexOf("### Point-in-time recovery"))
+                .split("```(sql)?", -1)[1]);
+
+    assertNoPendingWork(restoredDatabase);
+  }
+
+  private static void assertNoPendingWork(DataSource database) {
+    SqlClient sql = SqlClient.on(database);
+    assertThat(
+            List.of(
+                "cluster where not paused",
+                "failover where state = 'RUNNING'",
+                "operation where ended_at is null and expires_at = 'infinity'",
+                "appointment where ended_at is null",
+                "region_move where not held",
+                "maintenance_job where ended_at is null",
+                "rejoin_failure where retry_requested"))
+        .filteredOn(rows -> sql.holds("select exists (select from " + rows + ")"))
+        .isEmpty();
+    assertThat(
+            sql.texts(
+                "select table_name from information_schema.columns where column_name = 'request_digest'"))
+        .as("tables of requested work, each of which a restore must end")
+        .containsExactlyInAnyOrder("operation", "appointment", "region_move", "maintenance_job");
   }
 
   /** The hour may have come before the restore, and nobody has checked its primary then. */
