@@ -54,8 +54,33 @@ DO $$ BEGIN
   END IF;
 END $$;
 
+-- A standby whose replay is blocked by a session, such as pg_dump, can neither be promoted nor confirm the commits of a
+-- new primary. This function terminates client sessions with an open transaction, including those of superusers. It
+-- does nothing unless the server is a standby in a recovery conflict.
+DO $do$ BEGIN
+  IF to_regnamespace('failover_act') IS NULL THEN
+    CREATE SCHEMA failover_act;
+  END IF;
+  IF NOT (SELECT rolsuper FROM pg_namespace JOIN pg_roles r ON r.oid = nspowner WHERE nspname = 'failover_act') THEN
+    RAISE 'The schema failover_act is not owned by a superuser. Rename or drop it.';
+  END IF;
+  CREATE OR REPLACE FUNCTION failover_act.unblock_replay() RETURNS bigint
+  LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+    SELECT pg_stat_clear_snapshot();
+    SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
+    WHERE backend_type = 'client backend' AND usesysid IS NOT NULL AND pid <> pg_backend_pid()
+      AND (xact_start IS NOT NULL OR state = 'disabled')
+      AND NOT (application_name = 'failover-dashboard' AND usename = session_user)
+      AND EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
+        AND wait_event_type || '/' || wait_event ~ '^(IPC/RecoveryConflict|Lock/|BufferPin/|Buffer/BufferCleanup)')
+  $$;
+  REVOKE ALL ON FUNCTION failover_act.unblock_replay() FROM PUBLIC;
+  GRANT USAGE ON SCHEMA failover_act TO failover_act;
+  GRANT EXECUTE ON FUNCTION failover_act.unblock_replay() TO failover_act;
+END $do$;
+
 -- Privileges that are not granted, and the consequences:
--- * Only a superuser can terminate superuser sessions. A switchover is refused while one is open. On a fenced primary
+-- * Superuser sessions on a primary cannot be terminated. A switchover is refused while one is open. On a fenced primary
 --   the session stays open, and its commits are not acknowledged unless it lowers its own synchronous_commit.
 -- * On a fenced primary, roles and databases that turn off default_transaction_read_only and synchronous_commit keep
 --   those overrides, and subscriptions keep running: only a superuser can change them. Their sessions are terminated

@@ -42,6 +42,16 @@ BEGIN
     END IF;
   END LOOP;
 
+  IF to_regrole('failover_act') IS NULL AND to_regprocedure('failover_act.unblock_replay()') IS NOT NULL THEN
+    BEGIN
+      DROP FUNCTION failover_act.unblock_replay();
+      DROP SCHEMA failover_act;
+      report := report || 'change: Drop the schema failover_act'::text;
+    EXCEPTION WHEN dependent_objects_still_exist THEN
+      report := report || 'stays: The schema failover_act, because other objects depend on it'::text;
+    END;
+  END IF;
+
   report := report || ARRAY(
     SELECT format('stays: The privileges of your role %I, which setup may have extended', rolname) FROM pg_roles
      WHERE shobj_description(oid, 'pg_authid') IS DISTINCT FROM 'Created by failover setup'

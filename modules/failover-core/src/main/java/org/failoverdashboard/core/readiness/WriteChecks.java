@@ -55,7 +55,7 @@ final class WriteChecks {
               "replay-held-by-superuser",
               HOLDS_WRITES_UP,
               "a standby's replay is blocked while a superuser has an open transaction"
-                  + " there, and the Failover Dashboard role is not a superuser",
+                  + " there, and the Failover Dashboard role cannot terminate it",
               context ->
                   context
                       .standbys()
@@ -65,11 +65,10 @@ final class WriteChecks {
                               .filter(replay -> replay.more().equals("superuser"))
                               .isPresent())
                       .map(standby -> Hit.clusterWide(standby.node().name(), "")),
-              "A failover to {name} could stall until a superuser's transaction there"
+              "A failover that promotes {name}, or needs it to confirm commits, could block writes until a superuser's transaction there"
                   + " ends or max_standby_streaming_delay expires: replay is blocked, and"
                   + " Failover Dashboard cannot terminate that session.",
-              "Terminate that session, or run its queries with a role that is not a"
-                  + " superuser.",
+              "Terminate that session. Then run failover setup again, or create failover_act.unblock_replay() from docs/roles.sql on the primary.",
               "SELECT pid, usename, application_name, query_start, query FROM pg_stat_activity"
                   + " WHERE xact_start IS NOT NULL ORDER BY xact_start"));
 

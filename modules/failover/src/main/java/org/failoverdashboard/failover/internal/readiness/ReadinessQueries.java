@@ -78,11 +78,14 @@ final class ReadinessQueries {
             when not current_setting('is_superuser')::bool and exists (
                 select from pg_stat_activity join pg_roles on pg_roles.oid = usesysid and rolsuper
                 where backend_type = 'client backend'
-                  and (xact_start is not null or state = 'disabled')) then 'superuser'
+                  and (xact_start is not null or state = 'disabled')) and not %s then 'superuser'
             else 'sessions' end
         from pg_stat_activity where backend_type = 'startup'
         """
-            .formatted(ReplayProgress.RESTORE_COMMAND_WAIT, ReplayProgress.CONFLICT_REGEX));
+            .formatted(
+                ReplayProgress.RESTORE_COMMAND_WAIT,
+                ReplayProgress.CONFLICT_REGEX,
+                PrivilegeQueries.CAN_UNBLOCK_REPLAY_SQL));
     QUERIES_BY_KIND.put(
         Kind.RECEIVER,
         "select %s, sender_host, sender_port::text from pg_stat_wal_receiver where status is distinct from 'connecting'"

@@ -29,6 +29,7 @@ import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
 
 /**
  * Implements the node operations over JDBC. It handles promotion and test writes itself, and
@@ -79,7 +80,8 @@ public final class JdbcNodeOperations implements NodeOperations {
   /**
    * Terminates sessions that may cause a recovery conflict, which can block promotion or repointing
    * indefinitely (PostgreSQL manual, 26.4.2). Any session in a transaction or without activity
-   * tracking may be the cause. The wait loop also ends, because it is a transaction itself.
+   * tracking may be the cause. Those of superusers need the function from roles.sql. The wait loop
+   * also ends, because it is a transaction itself.
    */
   static final String TERMINATE_CONFLICTS_SQL =
       """
@@ -89,9 +91,12 @@ public final class JdbcNodeOperations implements NodeOperations {
               perform pg_terminate_backend(pid) from pg_stat_activity
               where backend_type = 'client backend' and usesysid is not null
                 and (xact_start is not null or state = 'disabled')
-                and application_name <> 'failover-dashboard'
+                and not (application_name = 'failover-dashboard' and usename = session_user)
                 and (current_setting('is_superuser')::bool
                   or not exists (select from pg_roles where oid = usesysid and rolsuper));
+              if {unblock} then
+                perform failover_act.unblock_replay();
+              end if;
             exception when insufficient_privilege then null;
             end;
             enough := clock_timestamp();
@@ -99,6 +104,7 @@ public final class JdbcNodeOperations implements NodeOperations {
         end if\
       """
           .replace("{startup}", ReplayProgress.STARTUP_WAIT_SQL)
+          .replace("{unblock}", PrivilegeQueries.CAN_UNBLOCK_REPLAY_SQL)
           .replace("{conflict}", ReplayProgress.CONFLICT_REGEX);
 
   private static final String AWAIT_PROMOTION_SQL =

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What real servers answer to a fresh sign-in, to a superuser and to the roles of roles.sql. */
@@ -167,8 +168,13 @@ final class ReadinessQueriesIT {
 
   /** A superuser's report keeps the standby from replaying that a table is gone. */
   @ParameterizedTest
-  @ValueSource(strings = {"on", "off"})
-  void reportsWhatBlocksReplay(String trackActivities) throws SQLException {
+  @CsvSource({"on, false", "off, false", "on, true"})
+  void reportsWhatBlocksReplay(String trackActivities, boolean canUnblock) throws SQLException {
+    execute(
+        primary,
+        canUnblock
+            ? "grant usage on schema failover_act to failover_act"
+            : "revoke usage on schema failover_act from failover_act");
     execute(primary, "create table reported ()");
     awaitQueryResult(standby, "select count(*) from pg_class where relname = 'reported'", "1");
     try (Connection report = standby.server().connect("postgres")) {
@@ -184,7 +190,7 @@ final class ReadinessQueriesIT {
 
       assertThat(facts(inspect(standby, "actor", "a"), Kind.REPLAY))
           .extracting(Fact::more)
-          .containsExactly("superuser");
+          .containsExactly(canUnblock ? "sessions" : "superuser");
       assertThat(facts(inspectAsSuperuser(standby), Kind.REPLAY))
           .extracting(Fact::more)
           .containsExactly("sessions");

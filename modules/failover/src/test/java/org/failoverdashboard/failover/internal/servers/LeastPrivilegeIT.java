@@ -20,16 +20,22 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.NodeOperations.Promoted;
 import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
+import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -163,6 +169,72 @@ final class LeastPrivilegeIT {
 
       assertThat(report.isValid(5)).isFalse();
     }
+  }
+
+  @Test
+  void superuserSessionsOnStandbysBlockNeitherPromotionNorCommits() throws Exception {
+    execute(oldPrimary, "create table seen (i int)");
+    JdbcNodeOperations servers = operationsAs("actor", "a");
+    String upstream = servers.upstream(node(other)).connection();
+    try (Connection candidateDump = startDump(candidate);
+        Connection otherDump = startDump(other);
+        ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+      execute(
+          oldPrimary,
+          "alter table seen add note text",
+          "insert into seen values (1, 'acknowledged')");
+      String end = queryValue(oldPrimary, "select pg_current_wal_flush_lsn()");
+      for (LabNode standby : List.of(candidate, other)) {
+        awaitQueryResult(
+            standby,
+            "select pg_last_wal_receive_lsn() >= '%s' and %s ~ '%s'"
+                .formatted(end, ReplayProgress.STARTUP_WAIT_SQL, ReplayProgress.CONFLICT_REGEX),
+            "t");
+      }
+      oldPrimary.server().killHost();
+      servers.detach(node(candidate), TIMEOUT);
+      servers.detach(node(other), TIMEOUT);
+
+      servers.promote(node(candidate), TIMEOUT);
+      Future<NodeOperations.WriteDurability> commit =
+          clients.submit(() -> servers.verifyWrite(node(candidate), true, TIMEOUT));
+      servers.repoint(node(other), upstream, node(candidate), 1, TIMEOUT);
+
+      assertThat(commit.get()).isEqualTo(NodeOperations.WriteDurability.ACKNOWLEDGED);
+      assertThat(queryValue(other, "select note from seen")).isEqualTo("acknowledged");
+      assertThat(candidateDump.isValid(5)).isFalse();
+      assertThat(otherDump.isValid(5)).isFalse();
+    }
+  }
+
+  @Test
+  void unblockReplayNeedsAConflictTheFailoverRoleAndATrustedOwner() throws Exception {
+    String callSql = "select failover_act.unblock_replay()";
+    execute(oldPrimary, "create table seen (i int)");
+    for (LabNode server : List.of(oldPrimary, other)) {
+      try (Connection dump = startDump(server);
+          Connection actor = connect(server, "actor", "a");
+          Connection monitor = connect(server, "watcher", "w")) {
+        assertThat(NodeSql.text(actor, callSql)).isEqualTo("0");
+        assertThat(dump.isValid(5)).isTrue();
+        assertThatThrownBy(() -> NodeSql.text(monitor, callSql))
+            .hasMessageContaining("permission denied");
+      }
+    }
+    execute(oldPrimary, "alter schema failover_act owner to watcher");
+    assertThat(queryValue(oldPrimary, "select " + PrivilegeQueries.CAN_UNBLOCK_REPLAY_SQL))
+        .isEqualTo("f");
+  }
+
+  /** Opens a superuser session that holds a table lock, as pg_dump does. */
+  private Connection startDump(LabNode server) throws Exception {
+    execute(server, "alter system set max_standby_streaming_delay = -1", "select pg_reload_conf()");
+    awaitQueryResult(server, "show max_standby_streaming_delay", "-1");
+    awaitQueryResult(server, "select count(*) from pg_class where relname = 'seen'", "1");
+    Connection dump = server.server().connect("postgres");
+    dump.setAutoCommit(false);
+    dump.createStatement().execute("lock seen in access share mode");
+    return dump;
   }
 
   /** A client that was asked for its password, and has not answered yet. */
