@@ -24,6 +24,7 @@ import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.api.SynchronousCommitConfig;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations.Verification;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -79,6 +80,7 @@ public final class TestCluster {
   private List<String> exemptions = List.of();
   private Diagnosis.@Nullable Kind forcedDiagnosis;
   private final Map<String, TimelineHistory> histories = new LinkedHashMap<>();
+  private @Nullable Verification verification;
   private final Set<String> restartedNodes = new HashSet<>();
   private boolean primaryMayBeAlive;
   private @Nullable ManualFailoverRequest failoverRequest;
@@ -695,11 +697,17 @@ public final class TestCluster {
             new ProbeResult.Answered(before.state())));
   }
 
+  public TestCluster withVerification(@Nullable Verification state) {
+    verification = state;
+    return this;
+  }
+
   public ClusterObservations observations() {
     Cluster cluster = cluster();
     ClusterObservations observations =
         new ClusterObservations(
-            cluster, cluster.nodes().stream().map(NodeObservations::none).toList());
+                cluster, cluster.nodes().stream().map(NodeObservations::none).toList())
+            .withVerification(verification);
     for (Observation observation : probeResults) {
       if (observations.node(observation.node()).orElseThrow().lastAnswer() == null) {
         observations = withEarlierObservation(observation, observations);

@@ -30,6 +30,13 @@ public final class RecoveryChecks {
               "{node} cannot follow the primary: {name}.",
               "Save any rows that exist only there, then rebuild it. After a lossless failover, the rejoin command rewinds it automatically."),
           new ReadinessCheck(
+              "primary-unverified",
+              LONG_WAY_BACK,
+              "no standby replays the WAL of a restarted primary",
+              context -> suspectedPrimary(context.snapshot().observations()),
+              "{name}. Automatic rejoins are suspended.",
+              "Check the standbys' logs, and restore replication. If the primary lacks data, choose which data to keep before any rebuild."),
+          new ReadinessCheck(
               "hba-invalid",
               LONG_WAY_BACK,
               "pg_hba.conf has an error that prevents a start",
@@ -42,9 +49,20 @@ public final class RecoveryChecks {
 
   /** Returns the problems that need no query, so that the checks can run as soon as they change. */
   public static List<String> observedProblems(ClusterObservations observations) {
-    return Stream.concat(failedRejoins(observations), divergedStandbys(observations))
+    return Stream.of(
+            failedRejoins(observations),
+            divergedStandbys(observations),
+            suspectedPrimary(observations))
+        .flatMap(hits -> hits)
         .map(Hit::name)
         .toList();
+  }
+
+  private static Stream<Hit> suspectedPrimary(ClusterObservations observations) {
+    return observations
+        .primarySuspicion()
+        .map(suspicion -> Hit.clusterWide(suspicion, ""))
+        .stream();
   }
 
   private static Stream<Hit> failedRejoins(ClusterObservations observations) {

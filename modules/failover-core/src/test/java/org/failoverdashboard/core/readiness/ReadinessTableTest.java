@@ -20,6 +20,7 @@ import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.archive.BackfillMethod;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations.Verification;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
@@ -478,6 +479,9 @@ class ReadinessTableTest {
         new Case(
             _ -> new Answers(TestCluster.healthy().withNode("delta").foreignStandby("delta", 1000)),
             "standby-diverged delta"),
+        new Case(
+            _ -> new Answers(TestCluster.healthy().withVerification(Verification.STALLED)),
+            "primary-unverified"),
         new Case(
             it ->
                 it.removeFacts("beta", Kind.RECEIVER)

@@ -170,10 +170,11 @@ public final class ClusterDiagnoser {
       return createDiagnosis(
           Kind.NO_PRIMARY, primary, primaryName + " is the published primary but is read-only");
     }
+    String suspicion = observations.primarySuspicion().map("; "::concat).orElse("");
     WriteStallDetector.Stall stall =
         WriteStallDetector.of(observations, primary, nowNanos).orElse(null);
     if (stall != null) {
-      return createDiagnosis(stall.kind(), primary, stall.evidence());
+      return createDiagnosis(stall.kind(), primary, stall.evidence() + suspicion);
     }
     List<NodeObservations> unfencedPrimaries =
         observations.others().stream()
@@ -187,7 +188,7 @@ public final class ClusterDiagnoser {
         observations.others().stream().filter(node -> !WitnessSelector.isStreaming(node)).toList();
     if (!missingStandbys.isEmpty()) {
       return createDiagnosis(
-          Kind.DEGRADED, primary, "not streaming: " + joinNames(missingStandbys));
+          Kind.DEGRADED, primary, "not streaming: " + joinNames(missingStandbys) + suspicion);
     }
     String standbysNote =
         observations.others().isEmpty()

@@ -127,7 +127,8 @@ public final class ClusterMonitor {
             newObservations, observation.node(), atNanos, lsn -> lagTracker.lagOf(lsn, atNanos));
         return newObservations;
       }
-      ClusterObservations newObservations = verifier.afterProbe(observations, observation);
+      ClusterObservations newObservations =
+          verifier.afterProbe(observations, observation, time.nanoTime());
       if (newObservations.primaryDataReplaced()) {
         lagTracker.clear();
         lag.clear();

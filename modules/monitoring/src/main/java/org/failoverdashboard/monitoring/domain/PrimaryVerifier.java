@@ -1,6 +1,7 @@
 package org.failoverdashboard.monitoring.domain;
 
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * state is dropped, so that no failover is automatic or counts as lossless. Standbys in maintenance
  * are ignored, which is how an operator accepts an intentional restore.
  *
+ * <p>An old copy may have written past its standbys before its first probe. Its start position or
+ * {@link ReplayVerifier} reveals that. It also counts as replaced, because both sides may then hold
+ * acknowledged commits.
+ *
  * <p>Not thread-safe; {@link ClusterMonitor} calls it under its lock.
  */
 final class PrimaryVerifier {
@@ -44,8 +49,19 @@ final class PrimaryVerifier {
   /** The last state before a deliberate change, which the observations no longer have. */
   private @Nullable ServerState stateBeforeChange;
 
+  /** The highest position that a standby was seen to replay from the accepted postmaster. */
+  private Lsn replicatedPosition = Lsn.ZERO;
+
+  private ReplayVerifier replayVerifier = new ReplayVerifier();
+
   /** Forgets the findings, because another node is now the primary. */
   void reset() {
+    replicatedPosition = Lsn.ZERO;
+    replayVerifier = new ReplayVerifier();
+    clearRejection();
+  }
+
+  private void clearRejection() {
     unmetRequirements = List.of();
     rejectedStartTime = null;
     passedRequiredPosition = false;
@@ -55,10 +71,11 @@ final class PrimaryVerifier {
   }
 
   /** Returns the observations after a probe of the published primary. */
-  ClusterObservations afterProbe(ClusterObservations observations, Observation probe) {
+  ClusterObservations afterProbe(
+      ClusterObservations observations, Observation probe, long nowNanos) {
     ServerState state = probe.answer().filter(it -> !it.inRecovery()).orElse(null);
     if (state == null || observations.ledElsewhere() || observations.successor() != null) {
-      return observations.after(probe);
+      return observations.withVerification(null).after(probe);
     }
     ServerState before =
         observations.primary().flatMap(NodeObservations::lastKnown).orElse(stateBeforeChange);
@@ -71,11 +88,20 @@ final class PrimaryVerifier {
                     : verifyFirstContact(observations, state))
             .orElse(null);
     if (rejectionReason == null) {
-      reset();
-      return observations.after(probe);
+      clearRejection();
+      trackReplication(state, restarted);
+      if (restarted || before == null) {
+        replayVerifier.start(observations, state, nowNanos);
+      }
+      return replayVerifier
+          .verify(observations, state, probe.atNanos(), nowNanos)
+          .map(reason -> reject(observations, probe, FailureKind.DATA_REPLACED, reason, true))
+          .orElseGet(
+              () -> observations.withVerification(replayVerifier.state(nowNanos)).after(probe));
     }
     deliberateReplacement |=
         isUpgradedOrRestored(observations, state)
+            || replayVerifier.hasRejected()
             || (!state.startedAt().equals(classifiedStartTime)
                 && isUnderManualControl(observations));
     classifiedStartTime = state.startedAt();
@@ -83,10 +109,29 @@ final class PrimaryVerifier {
       stateBeforeChange = before;
     }
     FailureKind kind = deliberateReplacement ? FailureKind.DATA_REPLACED : FailureKind.DATA_MISSING;
-    var failed = new ProbeResult.Failed(kind, kind.description() + ": " + rejectionReason);
+    return reject(observations, probe, kind, rejectionReason, deliberateReplacement || !restarted);
+  }
+
+  private void trackReplication(ServerState state, boolean restarted) {
+    if (restarted) {
+      replicatedPosition = Lsn.ZERO;
+    }
+    for (ServerState.Sender sender : state.senders()) {
+      if (sender.replayed().compareTo(state.position()) <= 0) {
+        replicatedPosition = replicatedPosition.max(sender.replayed());
+      }
+    }
+  }
+
+  private static ClusterObservations reject(
+      ClusterObservations observations,
+      Observation probe,
+      FailureKind kind,
+      String reason,
+      boolean dropLastState) {
+    var failed = new ProbeResult.Failed(kind, kind.description() + ": " + reason);
     boolean forgetFindings =
-        (deliberateReplacement || !restarted)
-            && observations.primary().flatMap(NodeObservations::lastKnown).isPresent();
+        dropLastState && observations.primary().flatMap(NodeObservations::lastKnown).isPresent();
     return (forgetFindings ? observations.forgetting(probe.node()) : observations)
         .after(
             new Observation(probe.node(), probe.observer(), probe.at(), probe.atNanos(), failed));
@@ -140,7 +185,44 @@ final class PrimaryVerifier {
                     .filter(node -> lastState(node).timeline() == before.timeline())
                     .toList(),
                 before.replayed(),
-                state));
+                state))
+        .or(() -> verifyStartPosition(observations, matchingStandbys, before, state));
+  }
+
+  /**
+   * Requires only WAL that the previous postmaster replicated. A crash may discard the rest, and a
+   * standby may already have newer WAL.
+   */
+  private Optional<String> verifyStartPosition(
+      ClusterObservations observations,
+      List<NodeObservations> standbys,
+      ServerState before,
+      ServerState state) {
+    Lsn start = state.startPosition();
+    // A delayed response of the previous postmaster looks like a restart too.
+    if (start == null || state.startedAt().isBefore(before.startedAt())) {
+      return Optional.empty();
+    }
+    unmetRequirements =
+        standbys.stream()
+            .map(node -> {
+              Lsn held = node.highestPosition().max(lastState(node).replayed());
+              Lsn replicated =
+                  Collections.min(List.of(held, replicatedPosition))
+                      .max(observations.confirmedBy(node));
+              return new Required(
+                  node.node().id(),
+                  replicated,
+                  "it started with WAL up to %s, but %s had WAL up to %s"
+                      .formatted(start, node.node().name(), replicated));
+            })
+            .filter(required -> start.compareTo(required.position()) < 0)
+            .toList();
+    if (!unmetRequirements.isEmpty()) {
+      passedRequiredPosition = true;
+      deliberateReplacement = true;
+    }
+    return unmetRequirements.stream().map(Required::reason).findFirst();
   }
 
   /**

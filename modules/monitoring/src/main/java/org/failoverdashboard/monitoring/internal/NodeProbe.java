@@ -54,6 +54,9 @@ final class NodeProbe {
   /** How long the synchronous commit exemptions of roles and databases are cached. */
   private static final Duration EXEMPTIONS_TTL = Duration.ofSeconds(5);
 
+  /** More than a checkpoint record and a page header within it. */
+  private static final int MAX_CHECKPOINT_BYTES = 256;
+
   /**
    * The cached facts about the server behind a connection.
    *
@@ -211,7 +214,23 @@ final class NodeProbe {
                 row.getString(25))
             : null,
         parseExemptions(row.getArray(26)),
-        null);
+        null,
+        before == null ? parseStartPosition(row) : before.startPosition());
+  }
+
+  /**
+   * A server that ran recovery keeps reporting where it ended (PostgreSQL manual, "Recovery Control
+   * Functions"). Any other started behind a shutdown checkpoint, which is no later than its latest
+   * checkpoint.
+   */
+  private static @Nullable Lsn parseStartPosition(ResultSet row) throws SQLException {
+    if (row.getBoolean(1)) {
+      return null;
+    }
+    String recoveryEnd = row.getString(4);
+    return recoveryEnd == null
+        ? new Lsn(Lsn.parse(row.getString(27)).bytes() + MAX_CHECKPOINT_BYTES)
+        : Lsn.parse(recoveryEnd);
   }
 
   private static @Nullable List<String> parseExemptions(@Nullable Array owners)

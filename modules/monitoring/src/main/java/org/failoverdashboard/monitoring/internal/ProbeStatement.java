@@ -74,7 +74,7 @@ final class ProbeStatement {
              case when s.recovering and (r.pid is null or pg_last_wal_receive_lsn() is null
                  or pg_last_wal_receive_lsn() - pg_last_wal_replay_lsn() > {backlog})
                then {startup} end,
-             current_setting('recovery_min_apply_delay'), null
+             current_setting('recovery_min_apply_delay'), null, {checkpoint}
         from (select pg_is_in_recovery() as recovering) s
         left join pg_stat_get_wal_receiver() r
           on r.pid is not null and r.status is distinct from 'connecting'
@@ -92,7 +92,7 @@ final class ProbeStatement {
              clock_timestamp(),
              pg_postmaster_start_time(),
              current_setting('synchronous_commit'),
-             true, null, false, null, null, null, {exempt}
+             true, null, false, null, null, null, {exempt}, null
       """
           .replace("{timeline}", PRIMARY_TIMELINE_SQL)
           .replace("{senders}", SENDERS_SQL);
@@ -180,6 +180,9 @@ final class ProbeStatement {
         .replace("{name}", Receiver.nameBy("current_setting('primary_conninfo')"))
         .replace("{startup}", ReplayProgress.STARTUP_WAIT_SQL)
         .replace("{backlog}", Integer.toString(SMALL_BACKLOG_BYTES))
+        .replace(
+            "{checkpoint}",
+            withIdentifier ? "(select checkpoint_lsn::text from pg_control_checkpoint())" : "null")
         .replace(
             "{identifier}",
             withIdentifier ? "(select system_identifier::text from pg_control_system())" : "null");

@@ -57,7 +57,8 @@ class PrimaryVerifierTest {
                 "test",
                 Instant.EPOCH,
                 ObservationScenario.toNanos(1),
-                new ProbeResult.Answered(state)));
+                new ProbeResult.Answered(state)),
+            ObservationScenario.toNanos(1));
     return observations.primary().orElseThrow().acceptsWrites();
   }
 

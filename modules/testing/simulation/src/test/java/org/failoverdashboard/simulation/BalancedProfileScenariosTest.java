@@ -129,6 +129,24 @@ final class BalancedProfileScenariosTest {
     }
   }
 
+  /** Found by seed 1506. Commits that wait for a standby still write WAL. */
+  @Test
+  void oldCopyThatWritesPastItsStandbysBeforeItsFirstProbeIsRejected() {
+    try (Stage stage = Stage.create(Stage.ANY_1, 1)) {
+      stage.leader().process().pause(Duration.ofSeconds(60));
+      stage.simulationRun.restartWithOldData("orders-1", Duration.ofSeconds(1));
+      stage.simulationRun.stubbornClient("orders-1", "orders-1");
+      stage.run(59);
+      assertThat(stage.server(1).position()).isGreaterThan(stage.server(2).position());
+
+      stage.run(60);
+
+      assertThat(stage.diagnosis()).isEqualTo("NO_PRIMARY");
+      assertThat(stage.primary()).isEqualTo("orders-1");
+      assertThat(stage.countEvents("node.rejoin_started")).isZero();
+    }
+  }
+
   @Test
   void primaryThatAcceptsNoNewConnectionsIsNotHealthy() {
     try (Stage stage = balancedStage(Stage.ANY_1)) {

@@ -202,7 +202,7 @@ public final class RejoinCoordinator {
       }
       return;
     }
-    boolean mayModifyNode = mayModify(cluster.cluster(), formerPrimary) && primary.acceptsWrites();
+    boolean mayModifyNode = mayModify(cluster, formerPrimary) && primary.acceptsWrites();
     boolean mayHoldUniqueRows = rejoinCandidate.failover() == null;
     // A node with the only copy is reported once, because an operator may keep it as it is.
     boolean alreadyReported =
@@ -276,7 +276,7 @@ public final class RejoinCoordinator {
   private void reconcile(RepointCandidate standby) throws FailoverLogException {
     Cluster cluster = standby.cluster().cluster();
     Node node = standby.node();
-    if (!standby.hasDiverged(Set.of()) || !mayModify(cluster, standby.standby())) {
+    if (!standby.hasDiverged(Set.of()) || !mayModify(standby.cluster(), standby.standby())) {
       return;
     }
     Set<Integer> ambiguousTimelines = failoverRepository.ambiguousTimelines(cluster.id());
@@ -450,10 +450,13 @@ public final class RejoinCoordinator {
     return Actor.observer(monitoring.instanceName());
   }
 
-  private boolean mayModify(Cluster cluster, NodeObservations formerPrimary) {
+  /** While the primary may run on old data, any other node may hold rows that it lacks. */
+  private boolean mayModify(ClusterObservations observations, NodeObservations formerPrimary) {
+    Cluster cluster = observations.cluster();
     boolean pausedOrMonitorOnly =
         cluster.paused() || preflightChecks.cached(cluster.id()).watchedOnly();
     return !pausedOrMonitorOnly
+        && observations.verification() == null
         && !formerPrimary.node().maintenance()
         && !formerPrimary.acceptsWrites();
   }

@@ -21,6 +21,7 @@ import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations.Verification;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** After a failover from {@code alpha} to {@code beta}, which leads on timeline 2. */
@@ -64,6 +66,20 @@ class RejoinCoordinatorTest {
     assertThat(event.incident()).isEqualTo(INCIDENT_ID);
     assertThat(event.actor()).isEqualTo(Actor.observer("here"));
     assertThat(event.payload()).containsEntry("node", "alpha");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void waitsUntilARestartedPrimaryIsVerified(Verification verification)
+      throws FailoverLogException {
+    addRejoinCandidate(false);
+    fixture.testCluster.withVerification(verification);
+    reconcileAfterDelay();
+    assertThat(startedRejoins).isEmpty();
+
+    fixture.testCluster.withVerification(null);
+    reconcileAfterDelay();
+    assertThat(startedRejoins).containsExactly("alpha follows beta");
   }
 
   static Stream<Arguments> standbyNameCases() {

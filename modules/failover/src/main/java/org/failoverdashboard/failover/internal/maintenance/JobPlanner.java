@@ -182,6 +182,12 @@ final class JobPlanner {
           "This accepts the upgraded or restored data of %s, and routes clients to it. Check that data first. Each standby stays in maintenance until you rebuild it."
               .formatted(primary.name()));
     }
+    observations
+        .primarySuspicion()
+        .ifPresent(suspicion ->
+            warnings.add(
+                suspicion
+                    + ". Compare the data of both nodes first: the rebuild keeps only that of the primary."));
     if (observations.fork(node).isPresent() || observations.replaced().contains(node.node().id())) {
       warnings.add(name + " may hold rows that the primary lacks. Save them first.");
     }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param replaced the recorded former primaries that have not rejoined; an instance that started
  *     later may never have reached them
  * @param ledElsewhere whether another system or installation manages the cluster's failovers
+ * @param verification null unless the primary's data is in doubt while clients are routed to it
  */
 public record ClusterObservations(
     Cluster cluster,
@@ -30,7 +31,16 @@ public record ClusterObservations(
     @Nullable NodeId successor,
     Set<NodeId> replaced,
     boolean ledElsewhere,
-    List<RejoinFailure> rejoinFailures) {
+    List<RejoinFailure> rejoinFailures,
+    @Nullable Verification verification) {
+  /** How far the verification of a restarted primary is. Automatic rejoins wait for its end. */
+  public enum Verification {
+    /** A standby is expected to replay the primary's new WAL shortly. */
+    PENDING,
+    /** A standby should have replayed it by now, and none has. */
+    STALLED
+  }
+
   /** One second to connect and one to authenticate: the driver's shortest timeouts. */
   private static final Duration MAX_CONNECT_TIME = Duration.ofSeconds(2);
 
@@ -45,7 +55,7 @@ public record ClusterObservations(
 
   /** Creates observations with no successor and no former primaries. */
   public ClusterObservations(Cluster cluster, List<NodeObservations> nodes) {
-    this(cluster, nodes, null, Set.of(), false, List.of());
+    this(cluster, nodes, null, Set.of(), false, List.of(), null);
   }
 
   /** Returns a copy with the given successor; null for none. */
@@ -53,22 +63,42 @@ public record ClusterObservations(
     return Objects.equals(successor, newSuccessor)
         ? this
         : new ClusterObservations(
-            cluster, nodes, newSuccessor, replaced, ledElsewhere, rejoinFailures);
+            cluster, nodes, newSuccessor, replaced, ledElsewhere, rejoinFailures, verification);
   }
 
   /** Returns a copy with the given former primaries. */
   public ClusterObservations withFormerPrimaries(Set<NodeId> primaries) {
     return new ClusterObservations(
-        cluster, nodes, successor, primaries, ledElsewhere, rejoinFailures);
+        cluster, nodes, successor, primaries, ledElsewhere, rejoinFailures, verification);
   }
 
   /** Returns a copy with a new value of {@link #ledElsewhere}. */
   public ClusterObservations withExternalManagement(boolean external) {
-    return new ClusterObservations(cluster, nodes, successor, replaced, external, rejoinFailures);
+    return new ClusterObservations(
+        cluster, nodes, successor, replaced, external, rejoinFailures, verification);
   }
 
   public ClusterObservations withRejoinFailures(List<RejoinFailure> failures) {
-    return new ClusterObservations(cluster, nodes, successor, replaced, ledElsewhere, failures);
+    return new ClusterObservations(
+        cluster, nodes, successor, replaced, ledElsewhere, failures, verification);
+  }
+
+  public ClusterObservations withVerification(@Nullable Verification state) {
+    return state == verification
+        ? this
+        : new ClusterObservations(
+            cluster, nodes, successor, replaced, ledElsewhere, rejoinFailures, state);
+  }
+
+  /** Returns why the primary is suspected of running on old data, if it is. */
+  public Optional<String> primarySuspicion() {
+    return verification == Verification.STALLED
+        ? primary()
+            .filter(NodeObservations::acceptsWrites)
+            .map(it ->
+                it.node().name()
+                    + " may have started with old data, because no standby replays its new WAL")
+        : Optional.empty();
   }
 
   /** Returns why the node's last rejoin failed, if it did. */
@@ -306,7 +336,8 @@ public record ClusterObservations(
         successor,
         replaced,
         ledElsewhere,
-        rejoinFailures);
+        rejoinFailures,
+        verification);
   }
 
   /** Returns where a node's WAL diverges from the published primary's, if it is known to. */
@@ -344,7 +375,8 @@ public record ClusterObservations(
         newCluster.term() == cluster.term() ? successor : null,
         replaced,
         ledElsewhere,
-        rejoinFailures);
+        rejoinFailures,
+        Objects.equals(newCluster.primary(), cluster.primary()) ? verification : null);
   }
 
   /**

@@ -47,8 +47,8 @@ public enum FailureKind {
    */
   DATA_MISSING(Meaning.DEAD_AT_ONCE, "was started without data that the cluster holds"),
   /**
-   * The primary was upgraded or restored, apparently on purpose. An operator must choose between
-   * its data and the standbys'.
+   * The primary was upgraded or restored, apparently on purpose or without being noticed in time.
+   * An operator must choose between its data and the standbys'.
    */
   DATA_REPLACED(Meaning.ALIVE, "was upgraded or restored, and no longer matches its standbys");
 

@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param complete whether it has reached the end of its local WAL since it started
  * @param held the end of the last record that it has ever reported on its timeline
  * @param heldUpBy a clause that says what would delay its promotion; null if nothing is known
+ * @param invalidWal whether it waits to fetch WAL again that it has received but could not replay
  */
-public record ReplayProgress(boolean complete, Lsn held, @Nullable String heldUpBy) {
+public record ReplayProgress(
+    boolean complete, Lsn held, @Nullable String heldUpBy, boolean invalidWal) {
   /** SQL for a process's wait event in {@code pg_stat_get_activity}. */
   public static final String WAIT_EVENT_SQL = "coalesce(wait_event_type || '/' || wait_event, '')";
 
@@ -66,6 +68,14 @@ public record ReplayProgress(boolean complete, Lsn held, @Nullable String heldUp
   /** A backlog, in bytes, that takes several seconds to replay. */
   private static final long LARGE_BACKLOG_BYTES = 256L << 20;
 
+  /** Less unreplayed WAL than this, up to a page boundary, may be one incomplete record. */
+  private static final long LARGE_RECORD_BYTES = 64L << 10;
+
+  /** Creates the progress of a standby whose WAL is valid. */
+  public ReplayProgress(boolean complete, Lsn held, @Nullable String heldUpBy) {
+    this(complete, held, heldUpBy, false);
+  }
+
   /**
    * @param received {@code pg_last_wal_receive_lsn()}; null if nothing was received yet
    * @param startupWait the value of {@link #STARTUP_WAIT_SQL}; null if it was not queried
@@ -78,10 +88,14 @@ public record ReplayProgress(boolean complete, Lsn held, @Nullable String heldUp
     boolean localWalReplayed =
         received != null
             || END_OF_WAL_WAITS.contains(waitEvent.substring(waitEvent.indexOf('/') + 1));
+    boolean hasUnreplayedRecord =
+        !lastRecord(walEnd, replayed).equals(replayed)
+            || walEnd.bytesAheadOf(replayed) > LARGE_RECORD_BYTES;
     return new ReplayProgress(
         localWalReplayed,
         lastRecord(walEnd, replayed),
-        blockingReason(waitEvent, delay, walEnd.bytesAheadOf(replayed) > LARGE_BACKLOG_BYTES));
+        blockingReason(waitEvent, delay, walEnd.bytesAheadOf(replayed) > LARGE_BACKLOG_BYTES),
+        hasUnreplayedRecord && waitEvent.endsWith("/RecoveryRetrieveRetryInterval"));
   }
 
   /**
@@ -148,6 +162,6 @@ public record ReplayProgress(boolean complete, Lsn held, @Nullable String heldUp
 
   /** Returns a copy that includes a position reached earlier on the same timeline. */
   ReplayProgress withEarlierPosition(Lsn before) {
-    return new ReplayProgress(complete, held.max(before), heldUpBy);
+    return new ReplayProgress(complete, held.max(before), heldUpBy, invalidWal);
   }
 }

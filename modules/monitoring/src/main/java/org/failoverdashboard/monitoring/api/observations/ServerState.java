@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  *     flush, named as in {@code ALTER}; null if not queried
  * @param waitsSince the position at which a primary's current synchronous settings were first seen;
  *     earlier commits may be on no standby. Null once enough standbys have confirmed it
+ * @param startPosition an upper bound of where a primary's WAL ended when it started; null on a
+ *     standby, or if unknown
  */
 public record ServerState(
     boolean inRecovery,
@@ -59,7 +61,8 @@ public record ServerState(
     @Nullable String receiverName,
     @Nullable ReplayProgress recovery,
     @Nullable List<String> exempt,
-    @Nullable Lsn waitsSince) {
+    @Nullable Lsn waitsSince,
+    @Nullable Lsn startPosition) {
 
   /** The levels at which a commit waits for a standby at all (PostgreSQL manual, 19.5.1). */
   private static final Set<String> SYNCHRONOUS_COMMIT_LEVELS =
@@ -67,6 +70,52 @@ public record ServerState(
 
   public ServerState {
     senders = List.copyOf(senders);
+  }
+
+  /** Creates a state without a start position. */
+  public ServerState(
+      boolean inRecovery,
+      int timeline,
+      Lsn position,
+      Lsn replayed,
+      @Nullable Receiver receiver,
+      List<Sender> senders,
+      boolean readOnly,
+      String synchronousStandbyNames,
+      String synchronousCommit,
+      boolean replayPaused,
+      boolean hasUpstream,
+      String systemIdentifier,
+      int versionNumber,
+      Instant serverClock,
+      Instant startedAt,
+      Duration roundTrip,
+      @Nullable String receiverName,
+      @Nullable ReplayProgress recovery,
+      @Nullable List<String> exempt,
+      @Nullable Lsn waitsSince) {
+    this(
+        inRecovery,
+        timeline,
+        position,
+        replayed,
+        receiver,
+        senders,
+        readOnly,
+        synchronousStandbyNames,
+        synchronousCommit,
+        replayPaused,
+        hasUpstream,
+        systemIdentifier,
+        versionNumber,
+        serverClock,
+        startedAt,
+        roundTrip,
+        receiverName,
+        recovery,
+        exempt,
+        waitsSince,
+        null);
   }
 
   /** Returns the senders of the synchronous standbys that are streaming. */
@@ -139,7 +188,8 @@ public record ServerState(
         name,
         newRecovery,
         exemptOwners,
-        syncStartLsn);
+        syncStartLsn,
+        startPosition);
   }
 
   /**

@@ -57,10 +57,12 @@ public record ClusterView(
 
   /**
    * Returns whether the primary runs but was rejected for missing data. No other running primary is
-   * diagnosed as dead.
+   * diagnosed as dead, or rejects probes while there is no primary. In a paused cluster, the latter
+   * is a planned upgrade or restore.
    */
   public boolean primaryLacksData() {
-    return diagnosis.kind() == Diagnosis.Kind.PRIMARY_DEAD
+    return (diagnosis.kind() == Diagnosis.Kind.PRIMARY_DEAD
+            || (diagnosis.kind() == Diagnosis.Kind.NO_PRIMARY && !paused))
         && nodes.stream()
             .anyMatch(node -> node.id().equals(primary) && node.state() == NodeState.REJECTING);
   }

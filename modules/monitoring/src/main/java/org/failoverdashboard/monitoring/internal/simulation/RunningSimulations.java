@@ -12,7 +12,6 @@ import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.failoverdashboard.common.ControlDatabase;
-import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
@@ -229,10 +228,6 @@ final class RunningSimulations implements FaultSimulationService {
 
   private <T> T runQuery(SqlErrors.Query<T> query) {
     dependencies.control().requireMigrated();
-    try {
-      return query.run();
-    } catch (SQLException e) {
-      throw new ControlDatabaseException("The control database is unavailable.", e);
-    }
+    return SqlErrors.unchecked(query);
   }
 }

@@ -25,6 +25,7 @@ final class SimulatedProbeRow {
     boolean replayPaused = server.replayPaused();
     boolean hasUpstream = !server.settings().upstream().isEmpty();
     Instant startedAt = START_TIME.plusNanos(server.startedAt());
+    Lsn startPosition = standby ? null : server.startPosition();
     return roundTrip ->
         new ServerState(
             standby,
@@ -46,6 +47,7 @@ final class SimulatedProbeRow {
             null,
             null,
             null,
-            null);
+            null,
+            startPosition);
   }
 }

@@ -42,6 +42,7 @@ public final class SimulatedServer {
   private Life life = Life.RUNNING;
   private int generation = 1;
   private long startedAt;
+  private Lsn startPosition = Wal.lsn(0);
   private boolean hung;
   private boolean diskStalled;
   private boolean diskFull;
@@ -96,6 +97,11 @@ public final class SimulatedServer {
 
   public long startedAt() {
     return startedAt;
+  }
+
+  /** Where its last recovery ended. */
+  Lsn startPosition() {
+    return startPosition;
   }
 
   public SimulatedWalReceiver receiver() {
@@ -290,6 +296,7 @@ public final class SimulatedServer {
           if (life == Life.STARTING && generation == startGeneration) {
             life = Life.RUNNING;
             startedAt = scheduler.now();
+            startPosition = position();
             availableSince = startedAt;
             receiver.onServerStart();
           }
@@ -382,6 +389,7 @@ public final class SimulatedServer {
     }
     promoting = false;
     standby = false;
+    startPosition = position();
     wal.startNewTimeline();
     wal.append(serverEventListener.newRow(this, "end of recovery"));
     serverEventListener.promoted(this);
