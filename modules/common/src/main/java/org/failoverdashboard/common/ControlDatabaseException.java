@@ -1,6 +1,6 @@
 package org.failoverdashboard.common;
 
-/** Thrown when the control database is unavailable. */
+/** Thrown when the control database is unavailable or rejects a statement. */
 public class ControlDatabaseException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

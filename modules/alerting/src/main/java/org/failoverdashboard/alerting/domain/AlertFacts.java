@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param closed the codes of evacuated regions, whose nodes may be shut down on purpose
  * @param polledDeletedClusters the address of a load balancer, by the name of the deleted cluster
  *     that it polls
+ * @param stalledTasks describes each periodic task of this instance that is stuck or keeps failing
  */
 public record AlertFacts(
     Instant at,
@@ -40,7 +41,8 @@ public record AlertFacts(
     List<Operation> unapproved,
     List<ScheduledSwitchover> calledOff,
     Set<String> closed,
-    Map<String, String> polledDeletedClusters) {
+    Map<String, String> polledDeletedClusters,
+    List<String> stalledTasks) {
   /** How long the alert for a missed switchover stays open. */
   private static final Duration MISSED_ALERT_DURATION = Duration.ofHours(1);
 
@@ -51,6 +53,7 @@ public record AlertFacts(
     unapproved = List.copyOf(unapproved);
     calledOff = List.copyOf(calledOff);
     closed = Set.copyOf(closed);
+    stalledTasks = List.copyOf(stalledTasks);
   }
 
   /**

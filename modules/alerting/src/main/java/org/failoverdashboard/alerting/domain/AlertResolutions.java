@@ -15,6 +15,8 @@ public final class AlertResolutions {
       case "approval-waits" -> "No failover awaits approval";
       case "failover" -> "The failover is complete";
       case "primary-lacks-data" -> "No primary is running with missing data";
+      case "primary-unverified" -> "The verification of the primary is no longer stalled";
+      case "task-stalled" -> "The periodic task is no longer stalled";
       case "not-monitored" -> "Monitoring has resumed";
       case "no-primary" -> "The state of the primary is known again";
       case "two-primaries" -> "The split brain has ended";

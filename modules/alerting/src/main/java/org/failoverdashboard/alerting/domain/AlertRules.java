@@ -32,6 +32,7 @@ public final class AlertRules {
   static final String REGION_LOST = "region-lost";
 
   public static final String DATABASE_UNAVAILABLE = "control-database-away";
+  public static final String TASK_STALLED = "task-stalled";
 
   /** Sent without the grouping delay, because clients cannot write. */
   static final Set<String> URGENT_KINDS =
@@ -109,6 +110,7 @@ public final class AlertRules {
           ArchiveAlerts.ARCHIVE_GAP,
           COMMAND_FAILED,
           StandbyAlerts.REJOIN_FAILED,
+          PrimaryAlerts.UNVERIFIED,
           StandbyAlerts.REBUILD_NEEDED ->
           cluster.readiness() != null;
       case NO_PRIMARY ->

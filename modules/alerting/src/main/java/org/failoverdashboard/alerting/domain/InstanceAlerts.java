@@ -54,6 +54,22 @@ final class InstanceAlerts {
                                   .formatted(instance.name(), instance.stallReason())))
                       .distinct()),
           new AlertRule(
+              AlertRules.TASK_STALLED,
+              WARNING,
+              NO_DELAY,
+              "a periodic task of the leader instance is stuck or keeps failing for a minute, and for ten of its intervals",
+              "the task succeeds, or another instance becomes the leader",
+              "The task's work, such as rejoins or evacuations, is not being done. Look for its name in the instance's log, and restart the instance if it is stuck. If alerts themselves cannot be evaluated, this alert is critical and goes to all channels.",
+              facts ->
+                  facts.stalledTasks().isEmpty()
+                      ? Stream.empty()
+                      : Stream.of(
+                          AlertMatch.withoutCluster(
+                              "fleet",
+                              null,
+                              "Periodic work has stalled on the leader instance: "
+                                  + AlertConditions.abbreviate(facts.stalledTasks())))),
+          new AlertRule(
               "redis-away",
               WARNING,
               ONE_MINUTE,

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class PrimaryAlerts {
   static final String NO_PRIMARY = "no-primary";
   static final String WRITES_STALLED = "writes-stalled";
+  static final String UNVERIFIED = "primary-unverified";
   static final String SLOW = "slow";
   static final String SLOW_COMMITS = "slow-commits";
   static final String SLOWER_THAN_USUAL = "slower-than-usual";
@@ -62,6 +63,14 @@ final class PrimaryAlerts {
               "a standby is promoted, or the primary returns with its data",
               "Clients are not routed to it. Attach the right volume, or fail over. If you restored it on purpose, put its standbys in maintenance and rebuild them.",
               matchDiagnosis(it -> it.view().primaryLacksData())),
+          new AlertRule(
+              UNVERIFIED,
+              WARNING,
+              NO_DELAY,
+              "no standby replays the WAL of a restarted primary for 30 s, although one is able to",
+              "a standby replays it, or the standbys are in maintenance",
+              "Clients are still routed to the primary, but it may have started from an old snapshot. Check the standbys' logs, and compare the data before you rebuild any node.",
+              AlertConditions.matchFindings("primary-unverified")),
           new AlertRule(
               "not-monitored",
               CRITICAL,

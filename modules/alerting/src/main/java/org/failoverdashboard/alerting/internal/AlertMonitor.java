@@ -70,6 +70,7 @@ public class AlertMonitor {
   private EventBacklog eventBacklog;
   private StoredAlerts alerts;
   private ChannelService channelService;
+  private ScheduledSteps steps;
   private Time time;
   private Map<NodeId, LatencyBaseline> baselines = Map.of();
   private @Nullable Instant baselineHour;
@@ -100,6 +101,7 @@ public class AlertMonitor {
       EventBacklog eventBacklog,
       StoredAlerts alerts,
       ChannelService channelService,
+      ScheduledSteps steps,
       Time time) {
     this.live = live;
     this.monitoring = monitoring;
@@ -116,6 +118,7 @@ public class AlertMonitor {
     this.eventBacklog = eventBacklog;
     this.alerts = alerts;
     this.channelService = channelService;
+    this.steps = steps;
     this.time = time;
   }
 
@@ -199,7 +202,8 @@ public class AlertMonitor {
         AlertFacts.calledOff(switchoverScheduler.all(), time.now()),
         regionMoves.closed(),
         polls.polledClustersExcept(
-            live.clusters().stream().map(ClusterView::name).collect(Collectors.toSet())));
+            live.clusters().stream().map(ClusterView::name).collect(Collectors.toSet())),
+        steps.stalls(time.nanoTime()));
   }
 
   /** A requested restart in place is no failure. The job releases a primary that stays down. */

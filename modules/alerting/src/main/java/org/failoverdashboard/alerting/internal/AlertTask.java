@@ -41,10 +41,9 @@ class AlertTask {
         notificationDispatcher.deliver();
       }
       outageNotifier.onAvailable(isLeader);
-    } catch (ControlDatabaseException outage) {
-      outageNotifier.onUnavailable(
-          databaseUnreachable ? status.reason() : "The control database is unavailable.");
-      throw outage;
+    } catch (RuntimeException failure) {
+      outageNotifier.onFailure(failure);
+      throw failure;
     } finally {
       schedule.recordEvaluation(startNanos, time.nanoTime());
     }

@@ -2,8 +2,10 @@ package org.failoverdashboard.alerting.internal;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +21,8 @@ import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notification;
 import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.InstanceRegistry;
@@ -30,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * Notifies all channels of a control database outage and of its end. This alert cannot be stored,
  * so the last leader instance sends it from memory. Other instances send it if they lose contact
  * with the leader, because a duplicate is better than no notification.
+ *
+ * <p>Any other failure that prevents the evaluation of alerts is sent the same way, as a stalled
+ * task.
  */
 final class ControlDatabaseOutageNotifier {
   private static final Logger LOG = System.getLogger(ControlDatabaseOutageNotifier.class.getName());
@@ -67,7 +74,7 @@ final class ControlDatabaseOutageNotifier {
 
   private @Nullable Long outageStartNanos;
   private @Nullable Long lastAttemptNanos;
-  private @Nullable Notification notification;
+  private final Map<String, Notification> notificationsByKind = new HashMap<>();
   private @Nullable Instant recoveredAt;
   private @Nullable Long resolutionAttemptNanos;
   private final Set<NotifiedChannel> notified = ConcurrentHashMap.newKeySet();
@@ -97,11 +104,11 @@ final class ControlDatabaseOutageNotifier {
 
   /** Records that the control database is available. */
   void onAvailable(boolean isLeader) {
-    if (notification != null) {
+    if (!notificationsByKind.isEmpty()) {
       recoveredAt = time.now();
       resolutionAttemptNanos = null;
     }
-    notification = null;
+    notificationsByKind.clear();
     outageStartNanos = null;
     lastAttemptNanos = null;
     sendResolution();
@@ -138,12 +145,45 @@ final class ControlDatabaseOutageNotifier {
     }
   }
 
+  /** Records that alerts could not be evaluated. */
+  void onFailure(RuntimeException failure) {
+    SQLException sql = SqlErrors.sqlCause(failure);
+    if (SqlErrors.isCausedByOutage(failure)) {
+      onUnavailable(
+          sql == null
+              ? String.valueOf(failure.getMessage())
+              : "The control database is unavailable.");
+    } else {
+      notifyIfDue(
+          AlertRules.TASK_STALLED,
+          _ ->
+              "Alerts cannot be evaluated. "
+                  + (sql == null
+                      ? "See the log of the leader instance."
+                      : "The control database rejected a statement: " + Sql.errorSummary(sql)));
+    }
+  }
+
   /**
    * Records that the control database is unavailable.
    *
    * @param reason a complete sentence
    */
   void onUnavailable(String reason) {
+    notifyIfDue(
+        AlertRules.DATABASE_UNAVAILABLE,
+        wasLeader ->
+            (wasLeader
+                    ? "No failover can be started. "
+                    : "This instance cannot reach the control database or the leader instance."
+                        + " Failover may be impossible. ")
+                + reason);
+  }
+
+  /**
+   * @param summary builds the summary, given whether this instance was the leader
+   */
+  private void notifyIfDue(String kind, Function<Boolean, String> summary) {
     if (outageStartNanos == null) {
       outageStartNanos = time.nanoTime();
     }
@@ -155,19 +195,14 @@ final class ControlDatabaseOutageNotifier {
       return;
     }
     lastAttemptNanos = time.nanoTime();
-    if (notification == null) {
-      String impactMessage =
-          wasLeader
-              ? "No failover can be started. "
-              : "This instance cannot reach the control database or the leader instance."
-                  + " Failover may be impossible. ";
-      notification =
-          new Notification(
-              idGenerator.next(),
-              Notification.Occasion.BEGUN,
-              List.of(createAlert(impactMessage + reason)));
-    }
-    Notification outageNotification = notification;
+    Notification outageNotification =
+        notificationsByKind.computeIfAbsent(
+            kind,
+            _ ->
+                new Notification(
+                    idGenerator.next(),
+                    Notification.Occasion.BEGUN,
+                    List.of(createAlert(kind, summary.apply(wasLeader)))));
     targetsByChannel.forEach((channel, target) -> {
       NotifiedChannel notifiedChannel = new NotifiedChannel(channel, outageNotification);
       boolean isAlertmanager = target.type() == ChannelType.ALERTMANAGER;
@@ -206,11 +241,11 @@ final class ControlDatabaseOutageNotifier {
     return since == null || time.nanoTime() - since >= duration.toNanos();
   }
 
-  private Alert createAlert(String summary) {
+  private Alert createAlert(String kind, String summary) {
     return new Alert(
         idGenerator.next(),
         "fleet",
-        AlertRules.DATABASE_UNAVAILABLE,
+        kind,
         Severity.CRITICAL,
         summary,
         null,

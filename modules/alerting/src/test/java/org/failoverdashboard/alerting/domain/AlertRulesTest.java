@@ -94,6 +94,14 @@ class AlertRulesTest {
             facts(cluster("orders", PRIMARY_DEAD, NodeState.REJECTING, STREAMING)),
             Map.of("orders/primary-lacks-data", "What was seen")),
         new Case(
+            "an old copy of the primary has written past its standbys",
+            facts(cluster("orders", Diagnosis.Kind.NO_PRIMARY, NodeState.REJECTING, STREAMING)),
+            Map.of(
+                "orders/primary-lacks-data",
+                "What was seen",
+                "orders/no-primary",
+                "What was seen")),
+        new Case(
             "the primary is not probed",
             facts(cluster("orders", Diagnosis.Kind.UNKNOWN, NodeState.STALE, STREAMING)),
             Map.of("orders/not-monitored", "What was seen")),
@@ -352,8 +360,11 @@ class AlertRulesTest {
                 List.of(),
                 List.of(),
                 Set.of(),
-                Map.of()),
+                Map.of(),
+                List.of("rejoin-nodes is stuck")),
             Map.of(
+                "fleet/task-stalled",
+                "Periodic work has stalled on the leader instance: rejoin-nodes is stuck",
                 "observer two/instance-stalled",
                 "Failover Dashboard instance two stalled: probing stopped",
                 "observer two/observer-lost",
@@ -403,7 +414,8 @@ class AlertRulesTest {
             List.of(operation),
             List.of(),
             Set.of(),
-            Map.of());
+            Map.of(),
+            List.of());
 
     assertThat(AlertScopeValidator.kind("approval-waits").hits().apply(facts))
         .containsExactly(
@@ -433,7 +445,8 @@ class AlertRulesTest {
             List.of(),
             AlertFacts.calledOff(List.of(missedSwitchover), now),
             Set.of(),
-            Map.of());
+            Map.of(),
+            List.of());
 
     assertThat(AlertScopeValidator.kind("switchover-called-off").hits().apply(facts))
         .extracting(AlertMatch::summary)

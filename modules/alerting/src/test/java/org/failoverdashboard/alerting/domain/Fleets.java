@@ -45,7 +45,8 @@ public final class Fleets {
         List.of(),
         List.of(),
         closedRegions,
-        Map.of());
+        Map.of(),
+        List.of());
   }
 
   static ClusterAlertFacts cluster(

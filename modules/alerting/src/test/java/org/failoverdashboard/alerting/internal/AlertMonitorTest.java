@@ -74,6 +74,7 @@ class AlertMonitorTest {
             () -> new EventBacklog.Status(true, 0, 0, 0, 0),
             unusedAlertStore(time),
             stub(ChannelService.class, List::of),
+            new ScheduledSteps(),
             time);
 
     for (int hour = 0; hour < 2; hour++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.failoverdashboard.alerting.domain.Fleets;
 import org.failoverdashboard.alerting.domain.NotificationFormatter;
 import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.common.network.TrustedCertificates;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -26,6 +28,8 @@ import org.failoverdashboard.monitoring.api.sharing.PeerView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ControlDatabaseOutageNotifierTest {
   private static final String OUTAGE_REASON = "The control database does not answer.";
@@ -105,6 +109,28 @@ class ControlDatabaseOutageNotifierTest {
         .map(alert ->
             alert.path("labels").path("subject").asText() + " " + alert.path("endsAt").asText())
         .toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "42501, task-stalled, rejected a statement: failed, control-database-away",
+    "08006, control-database-away, No failover can be started, task-stalled"
+  })
+  void distinguishesRejectedStatementFromOutage(
+      String sqlState, String kind, String summary, String otherKind) throws InterruptedException {
+    RuntimeException failure = SqlErrors.translate(new SQLException("failed", sqlState));
+    notifier.onAvailable(true);
+
+    notifier.onFailure(failure);
+    time.pass(Duration.ofMinutes(1));
+    notifier.onFailure(failure);
+
+    assertThat(receivedStatuses()).containsExactly("firing");
+    assertThat(receiver.acceptedBodies().getLast().toString())
+        .contains(kind, summary)
+        .doesNotContain(otherKind);
+    notifier.onAvailable(true);
+    assertThat(receivedStatuses()).containsExactly("firing", "resolved");
   }
 
   @Test

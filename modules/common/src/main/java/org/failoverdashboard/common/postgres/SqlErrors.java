@@ -27,10 +27,15 @@ public final class SqlErrors {
   /** Returns an exception that advises a retry only if a retry can succeed. */
   public static ControlDatabaseException translate(SQLException failure) {
     return new ControlDatabaseException(
-        isInvalidData(failure) || hasSqlState(failure, "42")
+        !isOutage(failure) && !isTransient(failure)
             ? "The control database rejected the request: " + Sql.errorSummary(failure)
             : "The control database is unavailable. Try again later.",
         failure);
+  }
+
+  /** A deadlock, a serialization failure, a lock timeout or a statement timeout. */
+  private static boolean isTransient(SQLException failure) {
+    return hasSqlState(failure, "40", "55", "57");
   }
 
   /** Whether the values are invalid, violate a constraint or exceed a limit. A retry fails too. */
@@ -46,6 +51,22 @@ public final class SqlErrors {
   public static boolean isOutage(SQLException failure) {
     return failure.getSQLState() == null
         || hasSqlState(failure, "08", "25006", "28", "3D", "53", "57P", "58");
+  }
+
+  /** Whether the error or one of its causes reports an outage of the control database. */
+  public static boolean isCausedByOutage(Throwable error) {
+    SQLException sql = sqlCause(error);
+    return sql == null ? error instanceof ControlDatabaseException : isOutage(sql);
+  }
+
+  /** Returns the first SQL error among the error and its causes; null if there is none. */
+  public static @Nullable SQLException sqlCause(Throwable error) {
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+      if (cause instanceof SQLException sql) {
+        return sql;
+      }
+    }
+    return null;
   }
 
   private static boolean hasSqlState(SQLException failure, String... prefixes) {

@@ -10,7 +10,8 @@ import java.util.function.Consumer;
  * producer of {@code PeriodicTask} or {@code List<PeriodicTask>}; the list is empty if a feature is
  * off. Set all options before that.
  *
- * <p>A task runs outside a transaction and without a request scope. Its runs never overlap.
+ * <p>A task runs outside a transaction and without a request scope. A step never overlaps itself.
+ * While one step of a timer task is stuck, its other steps run on another thread.
  */
 public final class PeriodicTask {
   /** The code of a step. It reports a failure by throwing. */
@@ -51,7 +52,7 @@ public final class PeriodicTask {
     this(name, interval, List.of(new Step(name, action)));
   }
 
-  /** Creates a task whose steps run in the given order on one thread. */
+  /** Creates a task whose steps run in the given order, unless one is stuck. */
   public PeriodicTask(String name, Duration interval, List<Step> steps) {
     this.name = name;
     this.interval = interval;

@@ -1,12 +1,11 @@
 package org.failoverdashboard.common.tasks;
 
 import java.lang.System.Logger.Level;
-import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.postgres.ConnectionScope;
 import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.time.Time;
@@ -17,6 +16,12 @@ import org.failoverdashboard.common.time.Time;
  */
 public final class PeriodicTaskRunner {
 
+  /** Longer than the timeout of a statement on the control database. */
+  private static final Duration STUCK_AFTER = Duration.ofSeconds(10);
+
+  /** Each stuck step may hold a pooled connection, and the leader lease needs one too. */
+  private static final int MAX_STUCK_STEPS = 4;
+
   final PeriodicTask task;
   final List<StepStatus> statuses;
   private final RateLimitedErrorLog.Sink log;
@@ -25,6 +30,9 @@ public final class PeriodicTaskRunner {
 
   /** 0 while idle, 1 during a run, and more if another run has become due meanwhile. */
   private final AtomicInteger dueRuns = new AtomicInteger();
+
+  /** The extra runs in progress, which bypass stuck steps. */
+  private final AtomicInteger bypassRuns = new AtomicInteger();
 
   private volatile int firstStepIndex;
   private volatile boolean stopped;
@@ -35,7 +43,7 @@ public final class PeriodicTaskRunner {
 
   PeriodicTaskRunner(PeriodicTask task, RateLimitedErrorLog.Sink log, Time time) {
     this.task = task;
-    this.statuses = task.steps.stream().map(StepStatus::new).toList();
+    this.statuses = task.steps.stream().map(step -> new StepStatus(step, task.interval)).toList();
     this.log = log;
     this.errors = new RateLimitedErrorLog(log, time);
     this.time = time;
@@ -70,6 +78,7 @@ public final class PeriodicTaskRunner {
   /** Requests a run without waiting. All requests during a run result in one further run. */
   void submit(Executor executor) {
     if (dueRuns.getAndIncrement() > 0) {
+      bypassStuckSteps(executor);
       return;
     }
     try {
@@ -81,6 +90,33 @@ public final class PeriodicTaskRunner {
       });
     } catch (RuntimeException | OutOfMemoryError threadStartFailure) {
       dueRuns.set(0);
+      logFailure(task.name, threadStartFailure);
+    }
+  }
+
+  /** Runs the other steps on another thread if every run in progress is stuck in a step. */
+  private void bypassStuckSteps(Executor executor) {
+    long nowNanos = time.nanoTime();
+    long stuckSteps =
+        statuses.stream()
+            .filter(status -> {
+              Long sinceNanos = status.runningSinceNanos.get();
+              return sinceNanos != null && nowNanos - sinceNanos >= STUCK_AFTER.toNanos();
+            })
+            .count();
+    int runs = bypassRuns.get();
+    if (stuckSteps <= runs
+        || stuckSteps >= Math.min(statuses.size(), MAX_STUCK_STEPS)
+        || !bypassRuns.compareAndSet(runs, runs + 1)) {
+      return;
+    }
+    try {
+      executor.execute(() -> {
+        runOnce();
+        bypassRuns.decrementAndGet();
+      });
+    } catch (RuntimeException | OutOfMemoryError threadStartFailure) {
+      bypassRuns.decrementAndGet();
       logFailure(task.name, threadStartFailure);
     }
   }
@@ -132,9 +168,13 @@ public final class PeriodicTaskRunner {
 
   /** Returns false if the control database is unavailable. */
   private boolean runStep(StepStatus status) {
+    if (!status.runningSinceNanos.compareAndSet(null, time.nanoTime())) {
+      return true;
+    }
     try {
       status.step.action().run();
       status.lastSuccess = time.now();
+      status.failingSinceNanos = null;
       if (status.failureLogged) {
         status.failureLogged = false;
         log.log(Level.INFO, "Task " + status.name() + " has recovered", null);
@@ -145,10 +185,16 @@ public final class PeriodicTaskRunner {
       if (logFailure(status.name(), error)) {
         status.failureLogged = true;
       }
-      if (isOutage(error)) {
+      if (SqlErrors.isCausedByOutage(error)) {
+        status.failingSinceNanos = null;
         task.outageListener.accept(String.valueOf(error.getMessage()));
         return false;
       }
+      if (status.failingSinceNanos == null) {
+        status.failingSinceNanos = time.nanoTime();
+      }
+    } finally {
+      status.runningSinceNanos.set(null);
     }
     return true;
   }
@@ -160,10 +206,5 @@ public final class PeriodicTaskRunner {
 
   private boolean isStopping() {
     return stopped || Thread.currentThread().isInterrupted();
-  }
-
-  private static boolean isOutage(Throwable error) {
-    SQLException sql = RateLimitedErrorLog.sqlCause(error);
-    return sql == null ? error instanceof ControlDatabaseException : SqlErrors.isOutage(sql);
   }
 }

@@ -33,7 +33,7 @@ import org.failoverdashboard.common.time.Time;
  * Schedules every {@link PeriodicTask} that a CDI producer returns. Timers are not persistent, so
  * each instance runs its own.
  *
- * <p>A timer only passes its tasks to a pool, in which each task occupies at most one thread. A
+ * <p>A timer only passes its tasks to a pool, in which each step occupies at most one thread. A
  * task that hangs therefore holds none of the threads that Liberty uses for timers and requests.
  */
 @Singleton

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -45,13 +46,14 @@ public final class RateLimitedErrorLog {
    */
   public boolean failed(String action, @Nullable String cluster, Throwable error) {
     boolean unchecked = error instanceof RuntimeException || error instanceof Error;
-    boolean database = sqlCause(error) != null || error instanceof ControlDatabaseException;
+    boolean database =
+        SqlErrors.sqlCause(error) != null || error instanceof ControlDatabaseException;
     return failed(unchecked && !database ? Level.ERROR : Level.WARNING, action, cluster, error);
   }
 
   /** Does the same at a level that the caller chooses. */
   public boolean failed(Level level, String action, @Nullable String cluster, Throwable error) {
-    SQLException sql = sqlCause(error);
+    SQLException sql = SqlErrors.sqlCause(error);
     String errorKind = sql == null ? error.getClass().getName() : "SQLSTATE " + sql.getSQLState();
     long errorCount = countIfDue(new Key(action, level, errorKind));
     if (errorCount > 0) {
@@ -79,14 +81,5 @@ public final class RateLimitedErrorLog {
     }
     loggedErrors.put(key, new Logged(now, 0));
     return lastLogged == null ? 1 : lastLogged.suppressed() + 1;
-  }
-
-  static @Nullable SQLException sqlCause(Throwable error) {
-    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-      if (cause instanceof SQLException sql) {
-        return sql;
-      }
-    }
-    return null;
   }
 }

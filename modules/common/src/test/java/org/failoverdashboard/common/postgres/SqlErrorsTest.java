@@ -14,6 +14,7 @@ class SqlErrorsTest {
     "08006, The control database is unavailable. Try again later.",
     "25006, The control database is unavailable. Try again later.",
     "55P03, The control database is unavailable. Try again later.",
+    "P0001, The control database rejected the request: ERROR: duplicate key",
     "23505, The control database rejected the request: ERROR: duplicate key",
   })
   void distinguishesOutagesFromRejectedStatements(@Nullable String state, String message) {

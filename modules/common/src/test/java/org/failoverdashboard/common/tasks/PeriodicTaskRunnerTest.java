@@ -162,6 +162,60 @@ class PeriodicTaskRunnerTest implements Time {
   }
 
   @Test
+  void stuckStepIsBypassedAndReported() throws Exception {
+    CompletableFuture<Boolean> started = new CompletableFuture<>();
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    AtomicInteger stuckCalls = new AtomicInteger();
+    PeriodicTaskRunner runner =
+        twoSteps(() -> {
+          stuckCalls.incrementAndGet();
+          started.complete(true);
+          released.get(1, TimeUnit.MINUTES);
+        });
+    try (ExecutorService pool = Executors.newSingleThreadExecutor()) {
+      try {
+        runner.submit(pool);
+        started.get(1, TimeUnit.MINUTES);
+        sleep(Duration.ofSeconds(9));
+        runner.submit(Runnable::run);
+        assertThat(runs).hasValue(0);
+        assertThat(runner.statuses.getFirst().stall(nanos)).isEmpty();
+
+        for (int second = 10; second <= 60; second++) {
+          sleep(Duration.ofSeconds(1));
+          runner.submit(Runnable::run);
+        }
+
+        assertThat(runs).hasValue(51);
+        assertThat(stuckCalls).hasValue(1);
+        assertThat(runner.statuses.getFirst().stall(nanos)).contains("read is stuck");
+        assertThat(runner.statuses.getLast().stall(nanos)).isEmpty();
+      } finally {
+        released.complete(true);
+      }
+    }
+    assertThat(runner.statuses.getFirst().stall(nanos)).isEmpty();
+  }
+
+  @Test
+  void stepThatKeepsFailingIsReportedExceptDuringAnOutage() {
+    PeriodicTaskRunner runner =
+        runner(() -> {
+          if (runs.incrementAndGet() <= 160) {
+            throw new SQLException("failed", runs.get() <= 100 ? "08006" : "42501");
+          }
+        });
+    StepStatus status = runner.statuses.getFirst();
+
+    runEverySecond(runner, 159);
+    assertThat(status.stall(nanos)).isEmpty();
+    runEverySecond(runner, 1);
+    assertThat(status.stall(nanos)).contains("test keeps failing");
+    runEverySecond(runner, 1);
+    assertThat(status.stall(nanos)).isEmpty();
+  }
+
+  @Test
   void taskRunsAgainAfterThreadCreationFailure() {
     PeriodicTaskRunner runner = runner(runs::incrementAndGet);
 

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
@@ -175,6 +176,9 @@ public class StoredInventoryEditor implements InventoryEditor {
     if (String.valueOf(sql.get().getSQLState()).startsWith(INTEGRITY_SQLSTATE_CLASS)) {
       return new InventoryConflictException(
           "", "the change conflicts with stored data: " + ExceptionCauses.rootMessage(failure));
+    }
+    if (!SqlErrors.isOutage(sql.get())) {
+      return SqlErrors.translate(sql.get());
     }
     return new ControlDatabaseException(
         "The control database is unavailable: " + ExceptionCauses.rootMessage(failure), failure);

@@ -163,8 +163,10 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
       return true;
     } catch (SQLException e) {
       SQLException cause = Sql.withoutRows(e);
-      database.reportUnavailable(
-          "Cannot write events to the control database: " + cause.getMessage());
+      if (SqlErrors.isOutage(cause)) {
+        database.reportUnavailable(
+            "Cannot write events to the control database: " + cause.getMessage());
+      }
       recordFailure(cause);
     } catch (RuntimeException e) {
       // Nothing may end the only writer.
