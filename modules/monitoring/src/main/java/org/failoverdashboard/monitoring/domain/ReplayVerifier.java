@@ -102,7 +102,7 @@ final class ReplayVerifier {
             && pending.values().stream().filter(it -> it.conflict != null).count() == nodes.size();
     Optional<String> rejection =
         pending.values().stream()
-            .filter(it -> unanimous || it.streamedBefore())
+            .filter(it -> unanimous || it.streamedBefore() || it.predatesPrimary)
             .flatMap(it -> Optional.ofNullable(it.conflict).stream())
             .findFirst();
     rejected = rejection.isPresent();
@@ -122,9 +122,14 @@ final class ReplayVerifier {
       return Verification.STALLED;
     }
     return pending.values().stream()
-            .anyMatch(it -> it.ableSinceNanos != null && nowNanos - it.ableSinceNanos < STALL_NANOS)
+            .anyMatch(it ->
+                isRecent(it.ableSinceNanos, nowNanos) || isRecent(it.invalidSinceNanos, nowNanos))
         ? Verification.PENDING
         : null;
+  }
+
+  private static boolean isRecent(@Nullable Long sinceNanos, long nowNanos) {
+    return sinceNanos != null && nowNanos - sinceNanos < STALL_NANOS;
   }
 
   private static boolean canReplay(ServerState state) {
@@ -134,6 +139,22 @@ final class ReplayVerifier {
         && !state.replayPaused()
         && !ReplayProgress.isDelay(blocker)
         && !ReplayProgress.BLOCKED_BY_SESSIONS.equals(blocker);
+  }
+
+  /**
+   * Whether a standby is beyond the primary's start position, although its last commit is older
+   * than that start. This needs no probe from before the restart. It is no proof by itself, because
+   * an idle primary writes WAL without commits.
+   */
+  private static boolean holdsOlderWal(ServerState standby, ServerState primary) {
+    Instant lastCommitAt = standby.recovery() == null ? null : standby.recovery().lastCommitAt();
+    Lsn start = primary.startPosition();
+    return lastCommitAt != null
+        && start != null
+        && lastCommitAt.isBefore(primary.startedAt())
+        && standby.replayed().compareTo(start) > 0
+        && canReplay(standby)
+        && primary.senders().isEmpty();
   }
 
   /** The evidence from one standby. */
@@ -151,6 +172,7 @@ final class ReplayVerifier {
     @Nullable Long ableSinceNanos;
     @Nullable Long invalidSinceNanos;
     boolean stalled;
+    boolean predatesPrimary;
 
     /** Why its WAL contradicts the primary's; null if it does not. */
     @Nullable String conflict;
@@ -178,6 +200,7 @@ final class ReplayVerifier {
         }
         replayed = state.replayed();
         invalidSinceNanos = null;
+        predatesPrimary = false;
         stalled = false;
       }
       if (!streamedBefore() || node.current().filter(ReplayVerifier::canReplay).isEmpty()) {
@@ -203,12 +226,15 @@ final class ReplayVerifier {
         lastRecord = node.highestPosition().max(state.replayed());
         walEndNanos = nowNanos;
       }
+      boolean olderWal =
+          !streamedBefore() && !WitnessSelector.isStreaming(node) && holdsOlderWal(state, primary);
       // Only a probe that began after the standby's had ended cannot have been overtaken by it.
       if (probeNanos - walEndNanos > 0 && primary.position().compareTo(lastRecord) < 0) {
         conflict =
             "its WAL ended at %s, but %s has WAL up to %s"
                 .formatted(primary.position(), node.node().name(), lastRecord);
-      } else if (recovery != null && recovery.invalidWal()) {
+      } else if (olderWal || (recovery != null && recovery.invalidWal())) {
+        predatesPrimary |= olderWal;
         if (invalidSinceNanos == null) {
           invalidSinceNanos = nowNanos;
         } else if (node.respondedSince(invalidSinceNanos + INVALID_WAL_NANOS)) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
@@ -208,10 +209,11 @@ final class NodeProbe {
         inRecovery || before == null ? row.getString(23) : before.receiverName(),
         inRecovery
             ? ReplayProgress.of(
-                receiveLsn == null ? null : Lsn.parse(receiveLsn),
-                replayLsn,
-                row.getString(24),
-                row.getString(25))
+                    receiveLsn == null ? null : Lsn.parse(receiveLsn),
+                    replayLsn,
+                    row.getString(24),
+                    row.getString(25))
+                .withLastCommitAt(Sql.instantOrNull(row, "last_commit_at"))
             : null,
         parseExemptions(row.getArray(26)),
         null,

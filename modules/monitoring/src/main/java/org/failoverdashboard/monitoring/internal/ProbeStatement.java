@@ -74,7 +74,8 @@ final class ProbeStatement {
              case when s.recovering and (r.pid is null or pg_last_wal_receive_lsn() is null
                  or pg_last_wal_receive_lsn() - pg_last_wal_replay_lsn() > {backlog})
                then {startup} end,
-             current_setting('recovery_min_apply_delay'), null, {checkpoint}
+             current_setting('recovery_min_apply_delay'), null, {checkpoint},
+             pg_last_xact_replay_timestamp() as last_commit_at
         from (select pg_is_in_recovery() as recovering) s
         left join pg_stat_get_wal_receiver() r
           on r.pid is not null and r.status is distinct from 'connecting'
@@ -92,7 +93,7 @@ final class ProbeStatement {
              clock_timestamp(),
              pg_postmaster_start_time(),
              current_setting('synchronous_commit'),
-             true, null, false, null, null, null, {exempt}, null
+             true, null, false, null, null, null, {exempt}, null, null
       """
           .replace("{timeline}", PRIMARY_TIMELINE_SQL)
           .replace("{senders}", SENDERS_SQL);

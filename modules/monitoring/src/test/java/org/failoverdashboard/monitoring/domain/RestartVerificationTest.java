@@ -137,6 +137,21 @@ class RestartVerificationTest {
     assertThat(observations.primaryDataReplaced()).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, 0/800, true", "2, 0/800, false", "0, 0/1000, false"})
+  void newInstanceRejectsAPrimaryThatStartedBehindOlderCommits(
+      int lastCommitSecond, String start, boolean rejected) {
+    ReplayProgress progress =
+        new ReplayProgress(true, DISCONNECTED.replayed(), null)
+            .withLastCommitAt(Instant.ofEpochSecond(lastCommitSecond));
+    primary = primary(1, start, "0/9000");
+    run(15, ServerStates.withReplayProgress(DISCONNECTED, progress), null);
+    assertThat(observations.primaryDataReplaced()).isEqualTo(rejected);
+
+    run(1, streaming("0/9000"), null);
+    assertAccepted(null);
+  }
+
   private void assertAccepted(@Nullable Verification verification) {
     assertThat(observations.primary().orElseThrow().acceptsWrites()).isTrue();
     assertThat(observations.verification()).isEqualTo(verification);

@@ -55,6 +55,17 @@ class RestartedPrimaryIT {
   }
 
   @Test
+  void newInstanceRejectsAnOldSnapshotWithOnlyOneStandbyLeft() throws Exception {
+    restoreSnapshotAndWritePastStandbys(StopMode.IMMEDIATE);
+    monitored.lab.nodes().getLast().server().stop(StopMode.IMMEDIATE);
+    monitored.restartMonitoring();
+
+    monitored.primary().clientProxy().heal();
+
+    assertRejected("cannot replay its WAL");
+  }
+
+  @Test
   void replayRevealsAnOldSnapshotThatWasRestartedAgain() throws Exception {
     restoreSnapshotAndWritePastStandbys(StopMode.IMMEDIATE);
     primary.restart();

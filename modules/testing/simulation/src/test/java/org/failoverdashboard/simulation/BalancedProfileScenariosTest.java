@@ -8,6 +8,8 @@ import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Restarts, short outages, firewalls and lost volumes under the default timing profile. */
 final class BalancedProfileScenariosTest {
@@ -129,15 +131,29 @@ final class BalancedProfileScenariosTest {
     }
   }
 
-  /** Found by seed 1506. Commits that wait for a standby still write WAL. */
-  @Test
-  void oldCopyThatWritesPastItsStandbysBeforeItsFirstProbeIsRejected() {
+  /**
+   * Seed 1506 found the case with a restarted instance. Commits that wait for a standby still write
+   * WAL.
+   */
+  @ParameterizedTest
+  @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+  void oldCopyThatWritesPastItsStandbysBeforeItsFirstProbeIsRejected(
+      boolean instanceRestarts, boolean primaryRestartsAgain) {
     try (Stage stage = Stage.create(Stage.ANY_1, 1)) {
       stage.leader().process().pause(Duration.ofSeconds(60));
       stage.simulationRun.restartWithOldData("orders-1", Duration.ofSeconds(1));
       stage.simulationRun.stubbornClient("orders-1", "orders-1");
-      stage.run(59);
+      stage.run(50);
       assertThat(stage.server(1).position()).isGreaterThan(stage.server(2).position());
+      if (primaryRestartsAgain) {
+        stage.killAndRestart(1, 1);
+        stage.run(2);
+      }
+      if (instanceRestarts) {
+        stage.simulationRun.machine(1).crash();
+        stage.run(1);
+        stage.simulationRun.machine(1).start();
+      }
 
       stage.run(60);
 

@@ -1,6 +1,7 @@
 package org.failoverdashboard.monitoring.api.observations;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,9 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param held the end of the last record that it has ever reported on its timeline
  * @param heldUpBy a clause that says what would delay its promotion; null if nothing is known
  * @param invalidWal whether it waits to fetch WAL again that it has received but could not replay
+ * @param lastCommitAt {@code pg_last_xact_replay_timestamp()}, on the primary's clock; null if
+ *     unknown
  */
 public record ReplayProgress(
-    boolean complete, Lsn held, @Nullable String heldUpBy, boolean invalidWal) {
+    boolean complete,
+    Lsn held,
+    @Nullable String heldUpBy,
+    boolean invalidWal,
+    @Nullable Instant lastCommitAt) {
   /** SQL for a process's wait event in {@code pg_stat_get_activity}. */
   public static final String WAIT_EVENT_SQL = "coalesce(wait_event_type || '/' || wait_event, '')";
 
@@ -73,7 +80,7 @@ public record ReplayProgress(
 
   /** Creates the progress of a standby whose WAL is valid. */
   public ReplayProgress(boolean complete, Lsn held, @Nullable String heldUpBy) {
-    this(complete, held, heldUpBy, false);
+    this(complete, held, heldUpBy, false, null);
   }
 
   /**
@@ -95,7 +102,8 @@ public record ReplayProgress(
         localWalReplayed,
         lastRecord(walEnd, replayed),
         blockingReason(waitEvent, delay, walEnd.bytesAheadOf(replayed) > LARGE_BACKLOG_BYTES),
-        hasUnreplayedRecord && waitEvent.endsWith("/RecoveryRetrieveRetryInterval"));
+        hasUnreplayedRecord && waitEvent.endsWith("/RecoveryRetrieveRetryInterval"),
+        null);
   }
 
   /**
@@ -162,6 +170,10 @@ public record ReplayProgress(
 
   /** Returns a copy that includes a position reached earlier on the same timeline. */
   ReplayProgress withEarlierPosition(Lsn before) {
-    return new ReplayProgress(complete, held.max(before), heldUpBy, invalidWal);
+    return new ReplayProgress(complete, held.max(before), heldUpBy, invalidWal, lastCommitAt);
+  }
+
+  public ReplayProgress withLastCommitAt(@Nullable Instant time) {
+    return new ReplayProgress(complete, held, heldUpBy, invalidWal, time);
   }
 }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 
 /** The result of a probe query on a simulated server. */
@@ -26,6 +27,7 @@ final class SimulatedProbeRow {
     boolean hasUpstream = !server.settings().upstream().isEmpty();
     Instant startedAt = START_TIME.plusNanos(server.startedAt());
     Lsn startPosition = standby ? null : server.startPosition();
+    ReplayProgress progress = standby ? server.receiver().progress() : null;
     return roundTrip ->
         new ServerState(
             standby,
@@ -45,7 +47,7 @@ final class SimulatedProbeRow {
             startedAt,
             roundTrip,
             null,
-            null,
+            progress,
             null,
             null,
             startPosition);

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
@@ -35,6 +37,8 @@ public final class SimulatedWalReceiver {
   private long streamingSince;
   private long nextAttemptNanos;
   private int latestAttemptId;
+  private boolean invalidWal;
+  private @Nullable Instant lastCommitAt;
 
   SimulatedWalReceiver(SimulatedServer server, Scheduler scheduler, HostNetwork network) {
     this.server = server;
@@ -66,6 +70,8 @@ public final class SimulatedWalReceiver {
 
   /** The server starts: it reads its settings, and connects. */
   void onServerStart() {
+    invalidWal = false;
+    lastCommitAt = null;
     timeout = readTimeout();
     upstream = server.settings().upstream();
     connectSoon();
@@ -102,6 +108,25 @@ public final class SimulatedWalReceiver {
     primary.sendTo(server, generation, () -> onAttemptFailed(attemptId));
   }
 
+  /**
+   * The sender has other WAL on the same timeline. A real standby receives it, and fails to replay
+   * it.
+   */
+  void onInvalidWal(SimulatedServer primary, int generation, int attemptId) {
+    primary.sendTo(
+        server,
+        generation,
+        () -> {
+          invalidWal = true;
+          onAttemptFailed(attemptId);
+        });
+  }
+
+  /** The model keeps no highest position, and dates a commit by its arrival. */
+  ReplayProgress progress() {
+    return new ReplayProgress(true, Lsn.ZERO, null, invalidWal, lastCommitAt);
+  }
+
   private void onAttemptFailed(int attemptId) {
     connecting = connecting && latestAttemptId != attemptId;
   }
@@ -113,6 +138,7 @@ public final class SimulatedWalReceiver {
     }
     connecting = false;
     connection = newConnection;
+    invalidWal = false;
     streamingSince = scheduler.now();
     onMessage(newConnection);
     acknowledgeFlush(newConnection);
@@ -127,6 +153,7 @@ public final class SimulatedWalReceiver {
       return;
     }
     server.wal().receive(first, rows);
+    lastCommitAt = START_TIME.plusNanos(scheduler.now());
     onMessage(from);
     acknowledgeFlush(from);
     server.senders().sendNewWal();

@@ -29,7 +29,11 @@ public final class WalSenders {
   /** A standby asks for a stream; it gets one only if it is a copy of what is here. */
   void accept(SimulatedServer standby, int standbyGeneration, int attempt) {
     if (!standby.wal().isPrefixOf(server.wal())) {
-      standby.receiver().onRefused(server, standbyGeneration, attempt);
+      if (standby.timeline() == server.timeline() && standby.wal().size() < server.wal().size()) {
+        standby.receiver().onInvalidWal(server, standbyGeneration, attempt);
+      } else {
+        standby.receiver().onRefused(server, standbyGeneration, attempt);
+      }
       return;
     }
     int standbyRows = standby.wal().size();
