@@ -44,7 +44,7 @@ final class MonitoredLab implements AutoCloseable {
   final Time time = new SystemTime();
   final LabCluster lab;
   final LabInventory inventory;
-  final MonitorRegistry monitorRegistry;
+  volatile MonitorRegistry monitorRegistry;
   private final List<Said> said = new CopyOnWriteArrayList<>();
   private final Semaphore probePermit = new Semaphore(1);
   private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
@@ -74,7 +74,14 @@ final class MonitoredLab implements AutoCloseable {
   private MonitoredLab(LabSpec spec, Duration writeProbeInterval, Duration stallLimit) {
     lab = LabCluster.start(spec, time);
     inventory = new LabInventory(lab, policy(writeProbeInterval, stallLimit));
-    NodeConnector connector = new NodeConnector(inventory);
+    startInstance();
+var _ = timers.scheduleAtFixedRate(() -> monitorRegistry.reevaluate(), 250, 250, TimeUnit.MILLISECONDS);}
+
+/** Continues with an instance that has observed nothing yet. */
+void replaceInstance() { monitorRegistry.stopAll(); startInstance(); }
+
+private void startInstance() {
+NodeConnector connector = new NodeConnector(inventory);
     monitorRegistry =
         new MonitorRegistry(
             inventory,
@@ -86,8 +93,7 @@ final class MonitoredLab implements AutoCloseable {
             time);
     monitorRegistry.reconcile();
     monitorRegistry.warmConnections(new RoundRobinBatcher(1));
-    var _ =
-        timers.scheduleAtFixedRate(monitorRegistry::reevaluate, 250, 250, TimeUnit.MILLISECONDS);
+    
   }
 
   private static Policy policy(Duration writeProbeInterval, Duration stallLimit) {

@@ -58,7 +58,7 @@ class RestartedPrimaryIT {
   void newInstanceRejectsAnOldSnapshotWithOnlyOneStandbyLeft() throws Exception {
     restoreSnapshotAndWritePastStandbys(StopMode.IMMEDIATE);
     monitored.lab.nodes().getLast().server().stop(StopMode.IMMEDIATE);
-    monitored.restartMonitoring();
+    monitored.replaceInstance();
 
     monitored.primary().clientProxy().heal();
 
@@ -73,7 +73,7 @@ class RestartedPrimaryIT {
     monitored.primary().clientProxy().heal();
 
     assertRejected("cannot replay its WAL");
-    monitored.restartMonitoring();
+    monitored.replaceInstance();
     assertRejected("cannot replay its WAL");
   }
 
