@@ -75,13 +75,19 @@ final class MonitoredLab implements AutoCloseable {
     lab = LabCluster.start(spec, time);
     inventory = new LabInventory(lab, policy(writeProbeInterval, stallLimit));
     startInstance();
-var _ = timers.scheduleAtFixedRate(() -> monitorRegistry.reevaluate(), 250, 250, TimeUnit.MILLISECONDS);}
+    var _ =
+        timers.scheduleAtFixedRate(
+            () -> monitorRegistry.reevaluate(), 250, 250, TimeUnit.MILLISECONDS);
+  }
 
-/** Continues with an instance that has observed nothing yet. */
-void replaceInstance() { monitorRegistry.stopAll(); startInstance(); }
+  /** Continues with an instance that has observed nothing yet. */
+  void replaceInstance() {
+    monitorRegistry.stopAll();
+    startInstance();
+  }
 
-private void startInstance() {
-NodeConnector connector = new NodeConnector(inventory);
+  private void startInstance() {
+    NodeConnector connector = new NodeConnector(inventory);
     monitorRegistry =
         new MonitorRegistry(
             inventory,
@@ -93,7 +99,6 @@ NodeConnector connector = new NodeConnector(inventory);
             time);
     monitorRegistry.reconcile();
     monitorRegistry.warmConnections(new RoundRobinBatcher(1));
-    
   }
 
   private static Policy policy(Duration writeProbeInterval, Duration stallLimit) {
