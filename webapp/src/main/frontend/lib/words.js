@@ -88,17 +88,22 @@ export const diagnosisLook = (kind) => look(DIAGNOSIS, kind);
 /** No automatic actions run on a paused cluster. */
 export const PAUSED = { word: "Paused", icon: "pause", tone: "warning" };
 const LATE = { word: "Standbys lagging", icon: "lagging", tone: "warning" };
+const MISROUTED = { word: "Clients misrouted", icon: "warning", tone: "failed" };
 const NOT_READY = { word: "Cannot fail over", icon: "warning", tone: "warning" };
 
 /** Returns a cluster's status. "Healthy" also requires failover readiness, once that is known. */
 export function clusterLook({ diagnosis, paused, readiness, primary, nodes = [] }) {
   const seen = diagnosisLook(diagnosis.kind);
+  if (seen.tone !== "failed" && readiness?.clients_misrouted) return MISROUTED;
   if (seen.tone !== "good" || diagnosis.kind === "FOLLOWING") return seen;
   if (paused) return PAUSED;
   if (readiness?.now === false && !readiness.watched_only) return NOT_READY;
   const standbys = nodes.filter(({ name }) => name !== primary);
   return standbys.length > 0 && standbys.every(({ state }) => state === "LAGGING") ? LATE : seen;
 }
+
+/** Like clusterLook, but regardless of whether a failover would work. */
+export const healthLook = (cluster) => clusterLook({ ...cluster, readiness: { ...cluster.readiness, now: true } });
 
 const AWAITING_PROTECTION = { word: "Not protected yet", icon: "warning", tone: "warning" };
 const LOSS_UNREVIEWED = { word: "Review data loss", icon: "warning", tone: "failed" };

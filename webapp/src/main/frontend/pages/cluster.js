@@ -9,7 +9,7 @@ import { isOpen } from "../lib/incidents.js";
 import { ask, clusterPath, path } from "../lib/links.js";
 import { asOf } from "../lib/past.js";
 import { problemsOf } from "../lib/situation.js";
-import { clusterLook, PAUSED } from "../lib/words.js";
+import { healthLook, PAUSED } from "../lib/words.js";
 import { startAlerts } from "../parts/alerts.js";
 import { Appointments } from "../parts/appointments.js";
 import { banners, elsewhere, incidentLine } from "../parts/banners.js";
@@ -112,7 +112,7 @@ function draw(state, now) {
   view = { cluster, definition: inventory.definition, state, now };
   if (!past && state.epoch !== inventory.epoch) loadDefinition(state.epoch);
   // The heading shows health only; readiness belongs to the verdict.
-  const look = clusterLook({ ...cluster, readiness: null });
+  const look = healthLook(cluster);
   show(place("badges"), cluster.paused && look !== PAUSED && badge(PAUSED), badge(look));
   show(place("tags"), tags(cluster.tags));
   show(place("term"), `term ${cluster.term} · ${plural(cluster.nodes.length, "node")}`);

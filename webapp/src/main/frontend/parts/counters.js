@@ -4,12 +4,12 @@ import { h } from "../lib/dom.js";
 import { bytes, duration, millis } from "../lib/format.js";
 import { isOpen, running } from "../lib/incidents.js";
 import { asOf } from "../lib/past.js";
-import { clusterLook, nodeLook } from "../lib/words.js";
+import { healthLook, nodeLook } from "../lib/words.js";
 
 export function counters(state) {
   const nodes = state.clusters.flatMap((cluster) => cluster.nodes);
   const of = (tones) => nodes.filter((node) => tones.includes(nodeLook(node.state).tone));
-  const healthy = state.clusters.filter((cluster) => clusterLook({ ...cluster, readiness: null }).tone === "good").length;
+  const healthy = state.clusters.filter((cluster) => healthLook(cluster).tone === "good").length;
   const ready = state.clusters.filter((cluster) => cluster.readiness?.now && !cluster.paused).length;
   const managed = state.clusters.filter((cluster) => !cluster.readiness?.watched_only && cluster.diagnosis.kind !== "FOLLOWING").length;
   const open = state.incidents.filter(running).length;

@@ -4,7 +4,7 @@ import { h } from "../lib/dom.js";
 import { bytes, duration, since } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { clusterPath } from "../lib/links.js";
-import { clusterLook, nodeLook, PAUSED } from "../lib/words.js";
+import { clusterLook, healthLook, nodeLook, PAUSED } from "../lib/words.js";
 import { tags } from "./tags.js";
 import { protectionLook } from "./verdict.js";
 
@@ -13,7 +13,7 @@ const MIN_SCALE_BYTES = 2 ** 20;
 
 /** @param trend the cluster's item of GET /trends, if it is loaded */
 export function clusterRow(cluster, trend, now) {
-  const health = clusterLook({ ...cluster, readiness: null });
+  const health = healthLook(cluster);
   const primary = cluster.nodes.find(({ name }) => name === cluster.primary);
   const standbys = cluster.nodes.filter((node) => node !== primary);
   const most = (field) => standbys.reduce((max, node) => (node[field] === null ? max : Math.max(max ?? 0, node[field])), null);

@@ -35,6 +35,7 @@ test("a cluster is healthy only if it can fail over", () => {
   assert.equal(word({ readiness: { now: true } }), "Healthy");
   assert.equal(word({ readiness: { now: false } }), "Cannot fail over");
   assert.equal(word({ readiness: { now: false, watched_only: true } }), "Healthy");
+  assert.equal(word({ readiness: { watched_only: true, clients_misrouted: true } }), "Clients misrouted");
   assert.equal(word({ paused: true, readiness: { now: false } }), "Paused");
   assert.equal(word({ diagnosis: { kind: "DEGRADED" }, paused: true }), "Degraded");
   assert.equal(word({ diagnosis: { kind: "FOLLOWING" }, readiness: { now: false } }), "Standby cluster");

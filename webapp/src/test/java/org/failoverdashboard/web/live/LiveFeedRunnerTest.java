@@ -92,7 +92,8 @@ class LiveFeedRunnerTest implements BrowserChannel.Listener {
 
   private List<Change> currentState() {
     return List.of(
-        new Change.ReadinessMoved(view(1), new ClusterStatus.Ready(false, true, false, 7, 0)));
+        new Change.ReadinessMoved(
+            view(1), new ClusterStatus.Ready(false, true, false, 7, 0, false)));
   }
 
   private LiveFeed newFeed() {

@@ -57,7 +57,7 @@ class LiveFeedTest {
   @Test
   void readinessIsPushedWithTheCluster() {
     FakeWire browser = join(null);
-    ClusterStatus.Ready readiness = new ClusterStatus.Ready(false, true, false, 2, 0);
+    ClusterStatus.Ready readiness = new ClusterStatus.Ready(false, true, false, 2, 0, false);
 
     feed.accept(new Change.ReadinessMoved(dueNow(ordersCluster(1, primary())), readiness));
     feed.flush();
@@ -79,7 +79,8 @@ class LiveFeedTest {
     time.pass(Duration.ofMillis(1));
 
     feed.accept(
-        new Change.ReadinessMoved(staleView, new ClusterStatus.Ready(false, true, false, 2, 0)));
+        new Change.ReadinessMoved(
+            staleView, new ClusterStatus.Ready(false, true, false, 2, 0, false)));
     feed.flush();
 
     assertThat(messageAt(browser, 2).at("/cluster/readiness/findings").asInt()).isEqualTo(2);

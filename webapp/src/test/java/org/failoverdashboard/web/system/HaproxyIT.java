@@ -196,6 +196,8 @@ final class HaproxyIT {
     assertThat(alert.path("severity").asText()).isEqualToIgnoringCase("critical");
     awaitFinding(orders, "does not know the primary " + target);
     awaitFinding(orders, "no PostgreSQL server responds");
+    assertThat(system.dashboard().status(orders).at("/readiness/clients_misrouted").asBoolean())
+        .isTrue();
     JsonNode incident = awaitReplacementOf(before);
     assertThat(incident.path("awaiting_protection").asBoolean()).isTrue();
     long observedMillis = Duration.ofNanos(system.time().nanoTime() - outageKnownNanos).toMillis();

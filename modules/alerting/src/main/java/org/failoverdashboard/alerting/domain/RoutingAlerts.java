@@ -3,6 +3,7 @@ package org.failoverdashboard.alerting.domain;
 import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.alerting.api.Severity;
+import org.failoverdashboard.core.api.Readiness;
 
 /** Alerts about the path from the applications to the primary. */
 final class RoutingAlerts {
@@ -16,9 +17,8 @@ final class RoutingAlerts {
               Duration.ofSeconds(5),
               "the client address or a pooler does not lead to the primary, or a load balancer does not poll it",
               "the route leads to the primary",
-              "Writes fail or reach a wrong server. Correct the load balancer or pooler, or switch over to a node that it knows. failover haproxy prints the current configuration.",
-              AlertConditions.matchFindings(
-                  "primary-unrouted", "client-address-misrouted", "pooler-misrouted")),
+              "Writes fail or reach a wrong server. Correct the load balancer or pooler, or switch over to a node that it knows. The command 'failover haproxy' prints the current configuration.",
+              AlertConditions.matchFindings(Readiness.ROUTING_FAULTS.toArray(String[]::new))),
           new AlertRule(
               "deleted-cluster-polled",
               Severity.WARNING,

@@ -118,4 +118,13 @@ final class Fields {
         .map(item -> optionalLine(prefix, text.apply(item)))
         .collect(Collectors.joining());
   }
+
+  /** Returns the diagnosis, unless the servers work and clients cannot reach them. */
+  static String clusterState(JsonNode cluster) {
+    String diagnosis = label(cluster, "diagnosis/kind");
+    return diagnosis.matches("healthy|degraded")
+            && cluster.at("/readiness/clients_misrouted").asBoolean()
+        ? "clients misrouted"
+        : diagnosis;
+  }
 }

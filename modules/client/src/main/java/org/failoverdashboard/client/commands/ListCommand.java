@@ -91,7 +91,7 @@ final class ListCommand extends ViewCommand {
               .orElse("");
       table.add(
           text(cluster, "name"),
-          label(cluster, "diagnosis/kind"),
+          Fields.clusterState(cluster),
           primary,
           region,
           streamingCount + "/" + standbys.size(),

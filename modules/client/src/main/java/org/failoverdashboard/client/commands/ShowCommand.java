@@ -137,7 +137,7 @@ final class ShowCommand extends ViewCommand {
                 + " (term "
                 + text(view, "term")
                 + (view.path("paused").asBoolean() ? ", paused)" : ")"));
-    summary.add("State:", label(view, "diagnosis/kind") + ": " + text(view, "diagnosis/evidence"));
+    summary.add("State:", Fields.clusterState(view) + ": " + text(view, "diagnosis/evidence"));
     summary.add(
         "Failover:",
         view.hasNonNull("verdict")

@@ -57,6 +57,10 @@ public record Readiness(
     this(checkedAt, checkedNanos, primary, monitorOnly, findings, List.of());
   }
 
+  /** Checks that find applications without a route to the primary. */
+  public static final Set<String> ROUTING_FAULTS =
+      Set.of("primary-unrouted", "client-address-misrouted", "pooler-misrouted");
+
   /** Checks whose failure leaves a node or its clients disconnected after a failover. */
   public static final Set<String> SETUP_FAULTS =
       Set.of(

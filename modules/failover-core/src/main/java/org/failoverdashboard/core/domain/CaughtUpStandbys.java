@@ -42,10 +42,14 @@ public final class CaughtUpStandbys {
             && senders.stream().allMatch(it -> keepsUp(it, receiver, primary.position())));
   }
 
-  /** On a broken link, write_lag keeps its last value. */
+  /**
+   * On a broken link, write_lag keeps its last value. It is null for a moment whenever a standby
+   * has replayed everything.
+   */
   private static boolean keepsUp(
       ServerState.Sender sender, ServerState.Receiver receiver, Lsn position) {
-    return isShort(sender.writeLag())
+    return sender.state().equals("streaming")
+        && (sender.writeLag() == null || isShort(sender.writeLag()))
         && (sender.flushed().compareTo(position) >= 0 || isShort(receiver.lastMessageAge()));
   }
 

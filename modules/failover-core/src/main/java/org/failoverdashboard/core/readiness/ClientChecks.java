@@ -17,14 +17,14 @@ final class ClientChecks {
               Cause.PRIMARY_UNROUTED,
               "a load balancer polls some nodes for writes, but not the primary",
               "Clients of the load balancer at {value} cannot write, because it does not know the primary {name}.",
-              "Add {name} to the load balancer, or switch over to a node that it knows. failover haproxy prints the current configuration."),
+              "Add {name} to the load balancer, or switch over to a node that it knows. The command 'failover haproxy' prints the current configuration."),
           createCheck(
               "client-address-misrouted",
               Severity.HOLDS_WRITES_UP,
               Cause.ADDRESS_MISROUTED,
               "the address that applications use has not led to the primary reliably for 10 s",
               "Applications do not reach the primary through {name}: {value}.",
-              "Check the load balancer at that address. failover haproxy prints the current configuration."),
+              "Check the load balancer at that address. The command 'failover haproxy' prints the current configuration."),
           createCheck(
               "client-address-unverified",
               Severity.WORTH_KNOWING,
@@ -38,7 +38,7 @@ final class ClientChecks {
               Cause.LOAD_BALANCER_OUTDATED,
               "a load balancer polls a node that is not in the cluster",
               "The load balancer at {value} lists {name}, which is not a node of this cluster.",
-              "Remove that server and reload the load balancer. failover haproxy prints the current configuration."),
+              "Remove that server and reload the load balancer. The command 'failover haproxy' prints the current configuration."),
           createCheck(
               "pooler-misrouted",
               Severity.HOLDS_WRITES_UP,
@@ -113,7 +113,7 @@ final class ClientChecks {
                           new ReadinessCheck.Hit(
                               context.cluster().node(problem.subject()), "", problem.detail())),
               "{node} is unknown to the load balancer at {value}, whose clients cannot write while it is the primary.",
-              "Add a server line for {node} and reload the load balancer. failover haproxy prints the current configuration."));
+              "Add a server line for {node} and reload the load balancer. The command 'failover haproxy' prints the current configuration."));
 
   private ClientChecks() {}
 

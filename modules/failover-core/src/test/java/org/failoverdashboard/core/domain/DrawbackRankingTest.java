@@ -128,4 +128,16 @@ class DrawbackRankingTest {
                     .candidates()))
         .isEqualTo("beta");
   }
+
+  @Test
+  void standbyThatThePrimaryReportsAsCaughtUpIsEqualDespiteAnOlderProbe() {
+    DecisionSnapshot snapshot =
+        TestCluster.healthy()
+            .sendsTo("alpha", 1, "beta", "quorum")
+            .streams("beta", 900)
+            .streams("gamma", 1_100)
+            .snapshot();
+
+    assertThat(first(snapshot.ifPrimaryDied().decide().candidates())).isEqualTo("beta");
+  }
 }

@@ -48,22 +48,35 @@ public record ClusterStatus(
    * @param watchedOnly whether the cluster is only monitored
    * @param findings the number of findings
    * @param unverified the number of checks that could not run
+   * @param clientsMisrouted whether a route of the applications misses the primary
    */
   public record Ready(
-      boolean now, boolean needsSomebody, boolean watchedOnly, int findings, int unverified) {
+      boolean now,
+      boolean needsSomebody,
+      boolean watchedOnly,
+      int findings,
+      int unverified,
+      boolean clientsMisrouted) {
     public static Ready of(Readiness readiness, boolean verdictIsReady) {
       return new Ready(
           verdictIsReady,
           readiness.needsOperator(),
           readiness.watchedOnly(),
           readiness.findings().size(),
-          readiness.unverified().size());
+          readiness.unverified().size(),
+          readiness.findings().stream()
+              .anyMatch(it -> Readiness.ROUTING_FAULTS.contains(it.check())));
     }
 
     /** The verdict is never READY during an outage, which can be newer than this summary. */
     private Ready withDiagnosis(Diagnosis.Kind diagnosis) {
       return new Ready(
-          now && diagnosis.acceptsWrites(), needsSomebody, watchedOnly, findings, unverified);
+          now && diagnosis.acceptsWrites(),
+          needsSomebody,
+          watchedOnly,
+          findings,
+          unverified,
+          clientsMisrouted);
     }
   }
 
