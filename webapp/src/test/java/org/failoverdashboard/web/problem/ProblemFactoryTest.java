@@ -81,7 +81,7 @@ class ProblemFactoryTest {
       delimiter = '|',
       textBlock =
           """
-          clusters: [{name: a, colour: red}]          | clusters[0].colour        | is not a known field; valid fields: cloudnativepg, dns, name, nodes, patroni, paused, policy
+          clusters: [{name: a, colour: red}]          | clusters[0].colour        | is not a known field; valid fields: clients, cloudnativepg, dns, name, nodes, patroni, paused, policy
           clusters: [{name: a, nodes: [{port: high}]}] | clusters[0].nodes[0].port | must be a whole number
           clusters: [{name: a, paused: 3}]             | clusters[0].paused        | must be true or false
           clusters: {name: a}                          | clusters                  | must be a list

@@ -1,12 +1,12 @@
 package org.failoverdashboard.core.readiness;
 
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
-import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.failoverdashboard.common.secrets.Sha256;
 
 /**
  * A setting's value in a canonical form, so that equal values have equal text. A value that may
@@ -111,7 +111,7 @@ public record SettingValue(String value, String defaultValue, boolean custom) {
   private static String string(String name, String text) {
     if (SECRET_NAME_PATTERN.matcher(name).find()
         && !PUBLIC_ENTRY_PATTERN.matcher(name + "=" + text).matches()) {
-      return DIGEST_PREFIX + UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+      return DIGEST_PREFIX + HexFormat.of().formatHex(Sha256.of(text));
     }
     if (name.endsWith("_libraries")) {
       return list(text.replaceAll("\"|\\$libdir/|\\.so\\b", ""));
