@@ -143,6 +143,7 @@ final class EveryCellIT {
         Map.entry("alert-settings.xhtml", "/settings/alerts"),
         Map.entry("WEB-INF/pooler-form.xhtml", cluster + "/clients?edit=pooler"),
         Map.entry("WEB-INF/dns-form.xhtml", cluster + "/clients?edit=dns"),
+        Map.entry("WEB-INF/address-form.xhtml", cluster + "/clients?edit=address"),
         Map.entry("inventory-standby.xhtml", cluster + "/standby"),
         Map.entry("inventory-cluster.xhtml", cluster),
         Map.entry("inventory-discover.xhtml", "/inventory/clusters/discover"),

@@ -56,7 +56,9 @@ record FakePostgresResponse(String tag, List<Column> columns) {
           nullColumn(TEXT),
           nullColumn(TEXT),
           nullColumn(TEXT),
-          nullColumn(TEXT));
+          nullColumn(TEXT),
+          new Column(TEXT, FakePostgres::position),
+          nullColumn(TIMESTAMPTZ));
 
   private static final FakePostgresResponse SLOTS_RESPONSE =
       new FakePostgresResponse(
