@@ -206,6 +206,25 @@ final class OverlappingFaultScenariosTest {
     }
   }
 
+  @Test
+  void repointsStandbyThatStoppedDuringTheFailover() {
+    try (Stage stage = Stage.create(cluster(5, 2), 1)) {
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
+      stage.runUntil(
+          "the detach is recorded",
+          () -> stage.simulationRun.hasIntent(FailoverStep.CUT, "orders-5"));
+      stage.injectFault(5, "killed:", stage.server(5)::kill);
+      stage.run(20);
+      assertThat(stage.simulationRun.hasIntent(FailoverStep.REPOINT, "orders-5")).isTrue();
+
+      stage.server(5).start(Duration.ZERO);
+      stage.runUntil("orders-5 cascades from the former primary", () -> streams(stage, 5, 1));
+      stage.run(20);
+
+      assertHealthy(stage, "orders-2");
+    }
+  }
+
   /** Has no cooldown, so that a second failover can follow at once. */
   private static ClusterSpec cluster(int nodeCount, int quorum) {
     List<String> names = IntStream.rangeClosed(1, nodeCount).mapToObj(i -> "orders-" + i).toList();

@@ -139,10 +139,7 @@ public final class JdbcFailoverRepository
         and not exists (
           select from failover since
           where since.cluster_id = missed.cluster_id and since.term >= missed.term
-            and (state = 'COMPLETED' and old_primary = standby.id
-                 or exists (select from failover_step
-                            where failover_id = since.id and step = 'REPOINT'
-                              and node_id = standby.id)))
+            and state = 'COMPLETED' and old_primary = standby.id)
         and not exists (
           select from lost_standby since
           where since.cluster_id = missed.cluster_id and since.term >= missed.term

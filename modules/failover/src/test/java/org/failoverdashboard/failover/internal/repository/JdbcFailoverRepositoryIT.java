@@ -626,6 +626,11 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     repository.recordIntent(claim, Map.of(FailoverStep.REPOINT, List.of(spareStandby)));
     repository.publish(claim, candidate, true);
     repository.completed(claim);
+    assertThat(repository.missedReplacement(cluster().id(), oldPrimary.id(), spareStandby.id()))
+        .as("only intended")
+        .isTrue();
+
+    repository.confirmFollow(cluster(), spareStandby, first.token());
 
     assertThat(repository.missedReplacement(cluster().id(), oldPrimary.id(), spareStandby.id()))
         .isFalse();

@@ -51,8 +51,10 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
     boolean termAvailable =
         !termsCompared
             || now.term() == preFailoverTopology.cluster().term() && !running(tables, now.id());
+    // The ID is the primary key, so an operation that is queued twice starts only once.
     boolean claimAllowed =
         termAvailable
+            && find(tables, id).isEmpty()
             && !now.paused()
             && now.quorumRevision() <= preFailoverTopology.cluster().quorumRevision();
     if (!claimAllowed || !holdsLease(tables, holder, token)) {
@@ -220,9 +222,8 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
     long lastRepointTerm =
         tables
             .failoversOf(cluster)
-            .filter(row ->
-                row.hasIntent(FailoverStep.REPOINT, standby)
-                    || row.isCompleted() && row.preFailoverTopology.oldPrimary().equals(standby))
+            .filter(
+                row -> row.isCompleted() && row.preFailoverTopology.oldPrimary().equals(standby))
             .mapToLong(row -> row.term)
             .reduce(tables.repointTerm(standby), Math::max);
     return tables
