@@ -2,6 +2,7 @@ package org.failoverdashboard.regions.internal;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -89,19 +90,30 @@ record InventorySnapshot(
     return mapClusters(loaded -> replacementsById.getOrDefault(loaded.id(), loaded));
   }
 
-  /** A copy in which no cluster falls back to a term older than {@code previous} has. */
-  InventorySnapshot withTermsOf(InventorySnapshot previous) {
-    Map<ClusterId, Cluster> previousById =
-        previous.clusters.stream().collect(Collectors.toMap(Cluster::id, Function.identity()));
-    return mapClusters(loaded -> mergeLatest(loaded, previousById.get(loaded.id())));
+  /**
+   * A copy in which no cluster falls back to an older term, or loses a primary that was published
+   * during the read.
+   */
+  InventorySnapshot withTermsOf(InventorySnapshot previous, InventorySnapshot beforeRead) {
+    Map<ClusterId, Cluster> previousById = previous.clustersById();
+    Map<ClusterId, Cluster> beforeReadById = beforeRead.clustersById();
+    return mapClusters(loaded ->
+        mergeLatest(loaded, previousById.get(loaded.id()), beforeReadById.get(loaded.id())));
   }
 
-  private static Cluster mergeLatest(Cluster loaded, @Nullable Cluster previous) {
+  private Map<ClusterId, Cluster> clustersById() {
+    return clusters.stream().collect(Collectors.toMap(Cluster::id, Function.identity()));
+  }
+
+  private static Cluster mergeLatest(
+      Cluster loaded, @Nullable Cluster previous, @Nullable Cluster beforeRead) {
     if (previous == null) {
       return loaded;
     }
     Cluster mergedCluster = loaded.withLatest(previous.quorum());
-    return previous.term() > loaded.term()
+    boolean justPublished =
+        beforeRead != null && !Objects.equals(previous.primary(), beforeRead.primary());
+    return previous.term() > loaded.term() || (justPublished && previous.term() == loaded.term())
         ? mergedCluster.withTerm(previous.term(), previous.primary())
         : mergedCluster;
   }

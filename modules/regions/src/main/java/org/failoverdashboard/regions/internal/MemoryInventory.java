@@ -186,6 +186,7 @@ final class MemoryInventory implements Inventory {
     if (currentRevision.equals(loadedRevision)) {
       return;
     }
+    InventorySnapshot beforeRead = snapshot;
     InventorySnapshot loaded = source.read();
     if (isLocalCopy()) {
       // The copy may predate a restore, so none of its terms or versions is kept.
@@ -200,10 +201,10 @@ final class MemoryInventory implements Inventory {
     List<Cluster> staleClusters = snapshot.changesLostIn(loaded);
     if (staleClusters.isEmpty()) {
       loadedRevision = currentRevision;
-      updateSnapshot(previous -> loaded.withTermsOf(previous));
+      updateSnapshot(previous -> loaded.withTermsOf(previous, beforeRead));
     } else {
       InventorySnapshot pausedSnapshot = pauseAndReload(staleClusters, loaded);
-      updateSnapshot(previous -> pausedSnapshot.withTermsOf(previous));
+      updateSnapshot(previous -> pausedSnapshot.withTermsOf(previous, beforeRead));
     }
   }
 

@@ -36,6 +36,7 @@ class MemoryInventoryTest {
   private final FakeDatabase database = new FakeDatabase();
   private InventorySnapshot stored = snapshot(5, N1);
   private @Nullable InventorySnapshot concurrentChange;
+  private Runnable duringRead = () -> {};
   private boolean databaseDown;
   private int changeCount;
   private int readCount;
@@ -72,6 +73,18 @@ class MemoryInventoryTest {
         Map.of(),
         Map.of(),
         Map.of());
+  }
+
+  /** The claim raises the term, and the publication follows in the same term. */
+  @Test
+  void readThatOverlapsAPublicationDoesNotRestoreTheFormerPrimary() {
+    inventory.refresh();
+    stored = snapshot(6, N1);
+    duringRead = () -> inventory.published(ORDERS, 6, N2);
+
+    inventory.refresh();
+
+    assertThat(inventory.cluster(ORDERS).orElseThrow().primary()).isEqualTo(N2);
   }
 
   @Test
@@ -259,6 +272,7 @@ class MemoryInventoryTest {
 
     @Override
     public InventorySnapshot read() {
+      duringRead.run();
       readCount++;
       return storedOrFail();
     }

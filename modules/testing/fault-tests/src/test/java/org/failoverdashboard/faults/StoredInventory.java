@@ -124,6 +124,7 @@ final class StoredInventory extends FixedInventory {
 
   @Override
   public void published(ClusterId id, long term, NodeId primary) {
+    editCount.incrementAndGet();
     updateClusters(cachedClusters ->
         cachedClusters.stream()
             .map(cluster ->
