@@ -1,6 +1,7 @@
 package org.failoverdashboard.faults;
 
 import java.util.stream.Collectors;
+import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
 
@@ -102,6 +103,8 @@ final class LeaderHandoverFixture implements AutoCloseable {
     awaitBreakpoint();
     leader.pause();
     failoverBreakpoint.allowRecord();
+    // The test expires the lease early. A real lease outlasts the intent.
+    lab.sleep(StepTimeouts.DEFAULT.intent());
     handOverLease();
   }
 
