@@ -2082,7 +2082,7 @@ parse_arguments() {
       dry_run=yes
       set -- "${@:1:$#-1}"
     # Failover Dashboard appends these two arguments. Older versions of this script, which lack the feature, reject them.
-    elif [[ ${*: -2} =~ ^--require\ (save-diverged|base-backup|stop-first|clean-stop)$ ]]; then
+    elif [[ ${*: -2} =~ ^--require\ (save-diverged|base-backup|stop-first|clean-stop|prepared-stop)$ ]]; then
       required=${BASH_REMATCH[1]}
       set -- "${@:1:$#-2}"
     else
@@ -2114,14 +2114,44 @@ print_plan() {
   [ "$action" != refuse ]
 }
 
-# Stops the primary of a switchover while the target still streams, so that it needs no rewind. Failover Dashboard may
-# fail before the promotion, so this script starts the server again in that case. It is then still fenced.
-# Writes are waiting and no data is replaced, so this examines as little as possible.
-stop_for_switchover() {
-  local deadline failures=0
+require_quiesced() {
   if ! is_running || [[ $(configured synchronous_standby_names) != *'failover-dashboard: nobody, term'* ]]; then
     fail "no switchover has stopped writes on $DATA."
   fi
+}
+
+# The lock is free during the wait, so that a lost connection cannot block a rejoin.
+await_stop_request() {
+  local request
+  trap - EXIT
+  flock -u 9
+  say 'ready to stop'
+  { read -r -t 600 -u 7 request && [ "$request" = stop ]; } || fail 'the switchover did not request the stop.'
+  flock -n 9 || fail "another rejoin.sh is running on $DATA."
+  trap clean_up EXIT
+  require_quiesced
+}
+
+is_canceled() { read -r -t 0 -u 7 && read -r -u 7 && [ "$REPLY" = cancel ]; }
+
+await_promotion() {
+  local deadline failures=0
+  for ((deadline = SECONDS + 30; SECONDS < deadline && failures < 3; )); do
+    exec 8< <(exec 9<&-; identify)
+    while sleep 0.2; do
+      ! is_canceled || return 1
+      ! read -r -t 0 -u 8 || break
+    done
+    if read -r -u 8 _ timeline _; then ((timeline <= $(own_timeline))) || return 0; else failures=$((failures + 1)); fi
+  done
+  return 1
+}
+
+# Stops the primary of a switchover while the target still streams, so that it needs no rewind. Failover Dashboard may
+# fail before the promotion, so this script starts the server again in that case. It is then still fenced.
+# With prepared-stop, the checks run while clients still write, and "stop" or "cancel" follows on standard input.
+stop_for_switchover() {
+  if [ "$required" = prepared-stop ]; then exec 7<&0 </dev/null; else exec 7</dev/null; require_quiesced; fi
   exec 8< <(identify)
   read_control
   [ -n "$dry_run" ] || use_systemd || fail "$(sudo_error)."
@@ -2129,16 +2159,14 @@ stop_for_switchover() {
   exec 8<&-
   [ "$system" = "$(control 'Database system identifier')" ] || fail "$primary belongs to another cluster."
   if [ -n "$dry_run" ]; then say 'action: stop, because a switchover has stopped writes'; return; fi
+  [ "$required" = clean-stop ] || await_stop_request
   trap '' HUP
   exec >/dev/null 2>&1 # a closed connection must not end the script
   stop_keeping_wal
   read_control
   shutdown_position | as_postgres tee "$state.stopped" || true
-  for ((deadline = SECONDS + 30; SECONDS < deadline && failures < 3; )); do
-    if read -r _ timeline _ < <(identify); then ((timeline <= $(own_timeline))) || return 0; else failures=$((failures + 1)); fi
-    sleep 0.2
-  done
-  start_server
+  ! await_promotion || return 0
+  start_server 7<&- 8<&-
   return 1
 }
 
@@ -2257,7 +2285,7 @@ if [ -z "$dry_run" ]; then
   scratch=$state.scratch
   trap clean_up EXIT
 fi
-if [ "$required" = clean-stop ]; then
+if [[ $required == *-stop ]]; then
   stop_for_switchover
 elif [ -n "$dry_run" ]; then
   print_plan

@@ -71,6 +71,32 @@ abandoned_stop() {
   await "$a" "not pg_is_in_recovery() and current_setting('synchronous_standby_names') <> '' and current_setting('wal_keep_size') = '0'"
 }
 
+prepared_stop() {
+  refuses prepared-stop 'did not request the stop' </dev/null
+  refuses prepared-stop 'no switchover has stopped writes' <<<stop
+  mkfifo requests
+  exec 6<>requests
+  : >output
+  rejoin prepared-stop <requests 6>&- &
+  until grep -q 'ready to stop' output; do kill -0 $!; sleep 0.1; done
+  sql "$a" 'insert into orders values (0)'
+  quiesce
+  echo stop >&6
+  await "$b" 'count(*) = 0 from pg_stat_wal_receiver'
+  echo cancel >&6
+  SECONDS=0
+  ! wait $! || false
+  ((SECONDS < 25)) # without the request, the script would wait 30 s for the promotion
+  await "$b" "status = 'streaming' from pg_stat_wal_receiver"
+  rejoin prepared-stop <<<stop &
+  await "$b" 'count(*) = 0 from pg_stat_wal_receiver'
+  promote
+  wait $!
+  rejoin save-diverged
+  grep -q 'needs no rewind' output
+  follows
+}
+
 default_retention() {
   sql "$b" "select pg_create_physical_replication_slot('a', true)" >/dev/null
   promote

@@ -94,6 +94,7 @@ const phase = (incident, name) => incident.phases.find((each) => each.phase === 
 const figures = (incident, lasting) => [
   incident.client_outage_ms > 0 && figure("Client outage", "Time until the client address led to a writable primary", millis(incident.client_outage_ms)),
   figure("RTO", "Time from detection to the first successful write", millis(incident.rto_ms)),
+  incident.expected_outage_ms > 0 && figure("Predicted RTO", "Write outage that the plan predicted", millis(incident.expected_outage_ms)),
   figure("RPO", "WAL that the new primary may lack", rpo(incident)),
   figure("Confirmed after", "Time from detection until the failure was confirmed", millis(phase(incident, "CONFIRMED"))),
   figure("Promoted after", "Time from detection until a standby was promoted", millis(phase(incident, "PROMOTED"))),

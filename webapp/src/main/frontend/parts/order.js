@@ -1,7 +1,7 @@
 // Operation dialogs: preview, blockers, overrides, reason and progress.
 
 import { h, on, place, show } from "../lib/dom.js";
-import { capitalized } from "../lib/format.js";
+import { capitalized, millis } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { ask, incidentPath } from "../lib/links.js";
 import { Placing } from "../lib/placing.js";
@@ -247,6 +247,7 @@ export class Order {
     return [
       h("p", null, badge(allowed ? { word: "Ready to run", icon: "healthy", tone: "good" } : { word: "Not possible", icon: "rejecting", tone: "warning" }), " ", h("b", null, allowed ? headline(decision) : "in the current state")),
       decision.loss && h("p", { class: decision.loss_excluded === false ? "doubt" : "quiet" }, decision.loss),
+      decision.expected_outage_ms > 0 && h("p", { "data-key": "expected-outage", "aria-live": "off" }, `Expected write outage: about ${millis(decision.expected_outage_ms)}`),
       // The reasons for a refusal are listed with the blockers.
       allowed && decision.would_promote && h("p", { class: "quiet" }, decision.reason),
       ...(list("Blocked by", this.#obstacles(), (obstacle) => this.#obstacle(obstacle)) || []),

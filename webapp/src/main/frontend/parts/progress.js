@@ -1,7 +1,7 @@
 // Renders the status and steps of an operation.
 
 import { h } from "../lib/dom.js";
-import { clock, utc } from "../lib/format.js";
+import { clock, millis, utc } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 
 const STATES = {
@@ -34,6 +34,8 @@ export function progress(operation, incidentPath) {
     "div",
     { class: "progress", "data-state": operation.state, role: "status" },
     h("p", null, badge({ word, icon, tone }), " ", h("b", null, operation.outcome ?? underWay(operation))),
+    operation.outage_ms > 0 && operation.expected_outage_ms > 0 &&
+      h("p", { "data-key": "outage" }, `Write outage: ${millis(operation.outage_ms)} (predicted: ${millis(operation.expected_outage_ms)})`),
     h("ol", { class: "steps" }, operation.steps.map((step) =>
       h("li", { "data-step": step.step }, h("time", { datetime: step.intended_at, title: utc(step.intended_at) }, clock(step.intended_at, true)), h("span", null, h("b", null, step.node), ` ${STEPS[step.step] ?? ""}`)))),
     operation.incident && h("p", null, h("a", { href: incidentPath(operation.incident) }, "Open the incident")),

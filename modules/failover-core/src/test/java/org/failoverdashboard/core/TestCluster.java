@@ -445,6 +445,22 @@ public final class TestCluster {
         name, new ProbeResult.Answered(before.state()), NOW - Duration.ofSeconds(1).toNanos());
   }
 
+  /** The primary is a megabyte ahead, and its standbys confirm WAL after these times. */
+  public TestCluster writeLags(Duration beta, Duration gamma) {
+    Lsn lsn = new Lsn(1000);
+    return responds(
+        "alpha",
+        false,
+        1,
+        1 << 20,
+        answer ->
+            answer.senders =
+                List.of(
+                    new ServerState.Sender("beta", "streaming", "quorum", lsn, lsn, lsn, lsn, beta),
+                    new ServerState.Sender(
+                        "gamma", "streaming", "quorum", lsn, lsn, lsn, lsn, gamma)));
+  }
+
   private static List<ServerState.Sender> sender(String standby, String syncState, Lsn lsn) {
     return List.of(
         new ServerState.Sender(standby, "streaming", syncState, lsn, lsn, lsn, lsn, null));

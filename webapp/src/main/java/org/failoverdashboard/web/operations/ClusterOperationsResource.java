@@ -67,7 +67,8 @@ public class ClusterOperationsResource {
           "The target is a node or, with Patroni or CloudNativePG, a standby cluster. With dry_run, only"
               + " the decision is returned. Otherwise the leader instance starts the"
               + " operation within a minute, or it expires. If the policy preserves logical slots"
-              + " and one would be lost, it is refused unless override lists logical-slot-loss.")
+              + " and one would be lost, it is refused unless override lists logical-slot-loss."
+              + " A known outage needs the override target-not-ready, and a long wait for WAL needs long-pause.")
   @APIResponse(responseCode = "200", description = "Dry run: the decision and its inputs")
   @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")

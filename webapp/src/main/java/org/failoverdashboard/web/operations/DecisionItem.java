@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param lifted the vetoes that the request overrides
  * @param votes each instance's diagnosis
  * @param obstacles the blockers, each with its override and risk or its remedy
+ * @param expectedOutageMs the predicted write outage of a switchover; otherwise null
  */
 public record DecisionItem(
     String rule,
@@ -36,7 +37,8 @@ public record DecisionItem(
     List<GuardVeto> vetoes,
     List<GuardVeto> lifted,
     List<VoteItem> votes,
-    List<OperationBlocker> obstacles) {
+    List<OperationBlocker> obstacles,
+    @Nullable Long expectedOutageMs) {
 
   /**
    * @param position the end of the WAL it holds, as PostgreSQL writes it: {@code 16/B374D848}
@@ -79,6 +81,7 @@ public record DecisionItem(
         decision.votes().stream()
             .map(vote -> new VoteItem(vote.observer(), vote.diagnosis()))
             .toList(),
-        decision.obstacles());
+        decision.obstacles(),
+        decision.expectedOutageMs());
   }
 }

@@ -181,14 +181,19 @@ final class HaproxyIT {
     LabNode before = primary(orders);
     String target = RunningSystem.standbyOf(orders).name();
     loadWithout(target);
+    String path = "/api/v1/clusters/orders/switchover";
+    String request = "{\"reason\": \"test\", \"target\": \"" + target + "\", ";
+    awaitFinding(orders, target + " is unknown to the load balancer");
 
     assertThat(
             client
-                .send(
-                    "POST",
-                    "/api/v1/clusters/orders/switchover",
-                    "{\"reason\": \"test\", \"target\": \"%s\"}".formatted(target))
-                .status())
+                .send("POST", path, request + "\"dry_run\": true}")
+                .body()
+                .at("/obstacles/0/lift")
+                .asText())
+        .isEqualTo("target-not-ready");
+    assertThat(
+            client.send("POST", path, request + "\"override\": [\"target-not-ready\"]}").status())
         .isEqualTo(202);
 
     JsonNode alert = Eventually.value("an alert", Duration.ofSeconds(30), () -> alert(MISROUTED));

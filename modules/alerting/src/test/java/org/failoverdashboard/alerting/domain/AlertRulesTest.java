@@ -401,7 +401,9 @@ class AlertRulesTest {
             null,
             List.of(),
             new Operation.Approval(
-                Fleets.START_TIME.plusSeconds(600), 2048L, "2.0 kB may be lost", null, null, null));
+                Fleets.START_TIME.plusSeconds(600), 2048L, "2.0 kB may be lost", null, null, null),
+            null,
+            null);
     AlertFacts facts =
         new AlertFacts(
             Fleets.START_TIME,

@@ -41,7 +41,7 @@ final class DrillCommand extends PlannedCommand {
       description = "The temporary primary. Default: the best standby.")
   @Nullable String target;
 
-  @Mixin SlotLossOption slotLoss = new SlotLossOption();
+  @Mixin SwitchoverOverrides overrides = new SwitchoverOverrides();
 
   @Option(
       names = "--region",
@@ -54,9 +54,9 @@ final class DrillCommand extends PlannedCommand {
     if (cluster.isEmpty() == region.isEmpty()) {
       throw ClientException.usage("Give either a cluster or --region.");
     }
-    if (isRegional() && (target != null || slotLoss.allowed)) {
+    if (isRegional() && (target != null || overrides.isUsed())) {
       throw ClientException.usage(
-          "--region cannot be combined with --target or --allow-slot-loss.");
+          "--region cannot be combined with --target, --allow-slot-loss or --override.");
     }
     return super.run(session);
   }
@@ -74,7 +74,7 @@ final class DrillCommand extends PlannedCommand {
 
   @Override
   ObjectNode request() {
-    return isRegional() ? JsonTrees.object() : slotLoss.newRequest().put("target", target);
+    return isRegional() ? JsonTrees.object() : overrides.newRequest().put("target", target);
   }
 
   @Override

@@ -116,7 +116,7 @@ abstract class JobCommand extends PlannedCommand {
         description = "Allow restarting the primary without a switchover, which interrupts writes.")
     boolean inPlace;
 
-    @Mixin SlotLossOption slotLoss = new SlotLossOption();
+    @Mixin SwitchoverOverrides overrides = new SwitchoverOverrides();
 
     @Override
     String path() {
@@ -125,7 +125,7 @@ abstract class JobCommand extends PlannedCommand {
 
     @Override
     ObjectNode request() {
-      return slotLoss
+      return overrides
           .newRequest()
           .put("target", target)
           .put("switch_back", switchBack)

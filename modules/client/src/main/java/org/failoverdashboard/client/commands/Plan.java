@@ -42,6 +42,7 @@ record Plan(String description, boolean allowed) {
     if (allowed) {
       output.append(optionalLine("New primary: ", text(decision, "would_promote")));
     }
+    output.append(optionalLine("Expected outage: ", duration(decision, "expected_outage_ms")));
     output.append(optionalLine("Data loss: ", text(decision, "loss")));
     output.append(
         formatLines("Overridden: ", decision.path("lifted"), veto -> text(veto, "reason")));
@@ -58,7 +59,7 @@ record Plan(String description, boolean allowed) {
   private static String overrideOption(String id) {
     return switch (id) {
       case "" -> "";
-      case SlotLossOption.OVERRIDE_ID -> SlotLossOption.NAME;
+      case SwitchoverOverrides.SLOT_LOSS_ID -> SwitchoverOverrides.SLOT_LOSS_OPTION;
       default -> "--override " + id;
     };
   }

@@ -29,7 +29,7 @@ final class SwitchoverCommand extends OperationCommand {
       description = "The new primary. Default: the best standby.")
   @Nullable String target;
 
-  @Mixin SlotLossOption slotLoss = new SlotLossOption();
+  @Mixin SwitchoverOverrides overrides = new SwitchoverOverrides();
 
   @Option(
       names = "--at",
@@ -66,8 +66,9 @@ final class SwitchoverCommand extends OperationCommand {
     if (windowMinutes != null && at == null) {
       throw ClientException.usage("--window-minutes needs --at.");
     }
-    if (slotLoss.allowed && at != null) {
-      throw ClientException.usage("A scheduled switchover cannot use --allow-slot-loss.");
+    if (overrides.isUsed() && at != null) {
+      throw ClientException.usage(
+          "A scheduled switchover cannot use --allow-slot-loss or --override.");
     }
     if (cancel) {
       return cancelScheduled(session);
@@ -94,7 +95,7 @@ final class SwitchoverCommand extends OperationCommand {
 
   @Override
   ObjectNode request() {
-    return slotLoss.newRequest().put("target", target);
+    return overrides.newRequest().put("target", target);
   }
 
   @Override

@@ -62,6 +62,16 @@ public final class ConnectionString {
         || value("sslrootcert").filter("system"::equals).isPresent();
   }
 
+  /**
+   * Whether libpq verifies the certificate. With a root certificate, {@code require} does so too.
+   */
+  public boolean checksCertificate() {
+    String mode = value("sslmode").orElse("");
+    return checksHost()
+        || mode.equals("verify-ca")
+        || (mode.equals("require") && value("sslrootcert").isPresent());
+  }
+
   /** Returns the {@code host} and then the {@code hostaddr} entries, without Unix sockets. */
   public List<HostPort> addresses() {
     List<HostPort> addresses = new ArrayList<>();
@@ -109,6 +119,14 @@ public final class ConnectionString {
       updatedValues.put(HOSTADDR_KEYWORD, "");
       updatedValues.putIfAbsent(TARGET_SESSION_ATTRS, "any");
     }
+    return new ConnectionString(updatedValues);
+  }
+
+  /** Like {@link #withPrimary}, for a server that is still in recovery. */
+  public ConnectionString withStandby(HostPort standby) {
+    Map<String, String> updatedValues = withPrimary(standby).valuesByKeyword;
+    updatedValues.replace(TARGET_SESSION_ATTRS, "read-write", "any");
+    updatedValues.replace(TARGET_SESSION_ATTRS, "primary", "any");
     return new ConnectionString(updatedValues);
   }
 

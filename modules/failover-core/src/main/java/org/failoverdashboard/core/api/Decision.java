@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.api;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.core.domain.CandidateSelector;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param loss the possible data loss of promoting the first candidate; null without a candidate
  * @param vetoes the vetoes of all guards, even if an earlier rule matched
  * @param lifted the vetoes that an operator overrode
+ * @param expectedOutage how long a switchover would stop writes; null if there is no prediction
  */
 public record Decision(
     String rule,
@@ -28,7 +30,22 @@ public record Decision(
     @Nullable DataLoss loss,
     List<GuardVeto> vetoes,
     List<GuardVeto> lifted,
-    List<InstanceVote> votes) {
+    List<InstanceVote> votes,
+    @Nullable Duration expectedOutage) {
+  /** Creates a decision without a predicted outage. */
+  public Decision(
+      String rule,
+      DecisionOutcome outcome,
+      String reason,
+      @Nullable NodeId subject,
+      List<PromotionCandidate> candidates,
+      @Nullable DataLoss loss,
+      List<GuardVeto> vetoes,
+      List<GuardVeto> lifted,
+      List<InstanceVote> votes) {
+    this(rule, outcome, reason, subject, candidates, loss, vetoes, lifted, votes, null);
+  }
+
   public Decision {
     candidates = List.copyOf(candidates);
     vetoes = List.copyOf(vetoes);
@@ -62,5 +79,14 @@ public record Decision(
   public Decision with(DecisionOutcome newOutcome, String newReason) {
     return new Decision(
         rule, newOutcome, newReason, subject, candidates, loss, vetoes, lifted, votes);
+  }
+
+  public Decision withExpectedOutage(Duration outage) {
+    return new Decision(
+        rule, outcome, reason, subject, candidates, loss, vetoes, lifted, votes, outage);
+  }
+
+  public @Nullable Long expectedOutageMs() {
+    return expectedOutage == null ? null : expectedOutage.toMillis();
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.api;
 
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param consequence the impact, as a sentence
  * @param remedy what to do, as a sentence
  * @param statement SQL that fixes or diagnoses it; null if there is none
+ * @param candidates the nodes whose promotion is known to end in an outage because of this finding
  */
 public record Finding(
     String check,
@@ -18,7 +20,18 @@ public record Finding(
     @Nullable String node,
     String consequence,
     String remedy,
-    @Nullable String statement) {
+    @Nullable String statement,
+    List<String> candidates) {
+  /** Creates a finding that names no candidates. */
+  public Finding(
+      String check,
+      Severity severity,
+      @Nullable String node,
+      String consequence,
+      String remedy,
+      @Nullable String statement) {
+    this(check, severity, node, consequence, remedy, statement, List.of());
+  }
 
   /** The impact of a finding, most severe first. */
   public enum Severity {

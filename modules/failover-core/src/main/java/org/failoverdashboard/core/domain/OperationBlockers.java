@@ -73,6 +73,12 @@ public final class OperationBlockers {
               "The consumers of these slots stop. They miss every change until their slots are"
                   + " recreated, and may need a new initial copy."),
           Map.entry(
+              SwitchoverRules.NOT_READY_RULE,
+              "Clients may be unable to write after the switchover, until you fix the cause."),
+          Map.entry(
+              SwitchoverRules.LONG_PAUSE_RULE,
+              "Clients cannot write until the standbys have caught up. No commit is lost."),
+          Map.entry(
               DataLossEstimator.LOSS_RULE,
               "Commits that were acknowledged to clients may be lost. The clients are"
                   + " not notified."),

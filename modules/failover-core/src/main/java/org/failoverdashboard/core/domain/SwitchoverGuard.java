@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.domain;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -7,7 +8,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.GuardVeto;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Suspension;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +46,7 @@ enum SwitchoverGuard {
       "start a synchronous standby, or allow commits without one",
       snapshot ->
           snapshot.diagnosis().kind() == Diagnosis.Kind.COMMITS_STALLED
+                  && !isOnlySlow(snapshot.observations())
               ? snapshot.diagnosis().evidence()
               : null),
 
@@ -72,12 +77,34 @@ enum SwitchoverGuard {
                       + " and must not be changed")
               .orElse(null));
 
+  private static final Duration MAX_MESSAGE_AGE = Duration.ofSeconds(5);
+
   private final String overrideHint;
   private final Function<DecisionSnapshot, @Nullable String> reasonOf;
 
   SwitchoverGuard(String overrideHint, Function<DecisionSnapshot, @Nullable String> reasonOf) {
     this.overrideHint = overrideHint;
     this.reasonOf = reasonOf;
+  }
+
+  /**
+   * Whether enough standbys are connected, and one is still receiving a backlog. Leaving that link
+   * is the remedy.
+   */
+  private static boolean isOnlySlow(ClusterObservations cluster) {
+    ServerState primary = cluster.primary().flatMap(NodeObservations::current).orElse(null);
+    return primary != null
+        && !primary.commitsLackStandbys()
+        && primary.synchronousSenders().stream()
+            .anyMatch(it -> it.flushed().compareTo(primary.position()) < 0)
+        && cluster.others().stream()
+            .flatMap(it ->
+                it
+                    .current()
+                    .map(ServerState::receiver)
+                    .map(ServerState.Receiver::lastMessageAge)
+                    .stream())
+            .anyMatch(age -> age.compareTo(MAX_MESSAGE_AGE) < 0);
   }
 
   String id() {

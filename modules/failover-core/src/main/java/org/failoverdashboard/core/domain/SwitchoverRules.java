@@ -2,7 +2,10 @@ package org.failoverdashboard.core.domain;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.failoverdashboard.core.api.DataLoss;
@@ -14,13 +17,23 @@ import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.slots.LogicalSlotRules;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a requested switchover can start, and chooses its target. */
 public final class SwitchoverRules {
+  /** The target would be unable to commit, or its clients or standbys could not reach it. */
+  public static final String NOT_READY_RULE = "target-not-ready";
+
+  /** Writes would have to wait long for a standby to catch up. */
+  public static final String LONG_PAUSE_RULE = "long-pause";
+
+  public static final String POOLER_RULE = "pooler-not-paused";
+
   /** The vetoes that a switchover or drill can override. */
-  public static final Set<String> OVERRIDABLE_GUARDS = Set.of(LogicalSlotRules.SLOT_LOSS_RULE);
+  public static final Set<String> OVERRIDABLE_GUARDS =
+      Set.of(LogicalSlotRules.SLOT_LOSS_RULE, NOT_READY_RULE, LONG_PAUSE_RULE);
 
   private SwitchoverRules() {}
 
@@ -80,16 +93,78 @@ public final class SwitchoverRules {
       Readiness readiness,
       List<GuardVeto> vetoes,
       Collection<String> overrides) {
+    Readiness withoutSlots = readiness.without(LogicalSlotRules.SLOT_LOSS_RULE);
     List<PromotionCandidate> targets =
-        SwitchoverTargets.rankStandbys(snapshot, requestedTarget, readiness);
-    if (targets.stream().noneMatch(PromotionCandidate::eligible)) {
-      // A standby that would lose a logical slot is the last resort.
-      targets =
-          SwitchoverTargets.rankStandbys(
-              snapshot, requestedTarget, readiness.without(LogicalSlotRules.SLOT_LOSS_RULE));
+        SwitchoverTargets.rankTargets(snapshot, requestedTarget, withoutSlots, Set.of());
+    Decision strict = choose(snapshot, requestedTarget, readiness, vetoes, List.of(), targets);
+    if (!vetoes.isEmpty()) {
+      return strict;
     }
+    Map<Node, List<GuardVeto>> harms = new LinkedHashMap<>();
+    List<PromotionCandidate> possible =
+        SwitchoverTargets.rankTargets(snapshot, requestedTarget, withoutSlots, OVERRIDABLE_GUARDS);
+    possible.stream()
+        .filter(PromotionCandidate::eligible)
+        .forEach(it -> harms.put(it.node(), TargetVetoes.of(snapshot, it.node(), readiness)));
+    // A standby that needs an override is the last resort.
+    Map.Entry<Node, List<GuardVeto>> best =
+        harms.entrySet().stream()
+            .min(
+                Map.Entry.comparingByValue(
+                    Comparator.comparingInt((List<GuardVeto> it) -> remaining(it, overrides).size())
+                        .thenComparingInt(List::size)))
+            .orElse(null);
+    if (best == null) {
+      return strict;
+    }
+    Node target = best.getKey();
+    List<PromotionCandidate> ranked =
+        possible.stream()
+            .map(it ->
+                it.node().equals(target)
+                    ? it
+                    : withHarm(it, harms.getOrDefault(it.node(), List.of())))
+            .sorted(Comparator.comparing(it -> !it.eligible()))
+            .toList();
+    List<GuardVeto> blocking = remaining(best.getValue(), overrides);
+    Decision decision;
+    if (blocking.isEmpty()) {
+      decision = choose(snapshot, requestedTarget, readiness, vetoes, best.getValue(), ranked);
+    } else if (strict.outcome() == DecisionOutcome.REFUSE && overrides.isEmpty()) {
+      decision = refuse(strict.rule(), joinReasons(blocking), targets, blocking, snapshot);
+    } else {
+      decision =
+          refuse(blocking.getFirst().guard(), joinReasons(blocking), ranked, blocking, snapshot);
+    }
+    boolean endsInOutage =
+        best.getValue().stream().anyMatch(it -> it.guard().equals(NOT_READY_RULE));
+    return endsInOutage
+        ? decision
+        : decision.withExpectedOutage(
+            SwitchoverForecast.of(snapshot.observations(), target)
+                .outage(
+                    readiness.findings().stream()
+                        .noneMatch(it -> it.check().equals("no-rejoin-command"))));
+  }
 
-    return choose(snapshot, requestedTarget, readiness, vetoes, overrides, targets);
+  private static List<GuardVeto> remaining(List<GuardVeto> vetoes, Collection<String> overrides) {
+    return vetoes.stream().filter(it -> !overrides.contains(it.guard())).toList();
+  }
+
+  private static PromotionCandidate withHarm(PromotionCandidate candidate, List<GuardVeto> harms) {
+    if (harms.isEmpty()) {
+      return candidate;
+    }
+    String reason = harms.getFirst().reason();
+    String subject = candidate.node().name() + " ";
+    return candidate.withBlocker(
+        reason.startsWith(subject)
+            ? reason.substring(subject.length())
+            : "is not ready: " + reason);
+  }
+
+  private static String joinReasons(List<GuardVeto> vetoes) {
+    return vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));
   }
 
   /** Chooses from targets that are already ranked. */
@@ -98,12 +173,11 @@ public final class SwitchoverRules {
       @Nullable NodeId requestedTarget,
       Readiness readiness,
       List<GuardVeto> vetoes,
-      Collection<String> overrides,
+      List<GuardVeto> overridden,
       List<PromotionCandidate> targets) {
     PromotionCandidate target = selectTarget(targets, requestedTarget);
     if (!vetoes.isEmpty()) {
-      String reasons = vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));
-      return refuse("switchover-vetoed", reasons, targets, vetoes, snapshot);
+      return refuse("switchover-vetoed", joinReasons(vetoes), targets, vetoes, snapshot);
     }
     if (target == null) {
       return refuse("no-target", CandidateSelector.whyNone(targets), targets, vetoes, snapshot);
@@ -111,21 +185,6 @@ public final class SwitchoverRules {
     if (!target.eligible()) {
       String reason = target.node().name() + " " + target.blockedBy();
       return refuse("target-barred", reason, targets, vetoes, snapshot);
-    }
-    List<GuardVeto> slotLossVetoes =
-        readiness.findings().stream()
-            .filter(finding ->
-                finding.check().equals(LogicalSlotRules.SLOT_LOSS_RULE)
-                    && target.node().name().equals(finding.node()))
-            .map(ReadinessRules::toVeto)
-            .toList();
-    if (!slotLossVetoes.isEmpty() && !overrides.contains(LogicalSlotRules.SLOT_LOSS_RULE)) {
-      return refuse(
-          LogicalSlotRules.SLOT_LOSS_RULE,
-          slotLossVetoes.getFirst().reason(),
-          targets,
-          slotLossVetoes,
-          snapshot);
     }
     Readiness relevantReadiness =
         snapshot.cluster().policy().preserveLogicalSlots()
@@ -141,7 +200,7 @@ public final class SwitchoverRules {
         targets,
         new DataLoss.None(),
         vetoes,
-        slotLossVetoes,
+        overridden,
         snapshot.votes());
   }
 

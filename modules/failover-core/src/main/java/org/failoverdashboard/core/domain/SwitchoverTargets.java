@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.text.UnitFormat;
@@ -30,10 +31,7 @@ public final class SwitchoverTargets {
 
   private static final List<BiFunction<DecisionSnapshot, NodeObservations, @Nullable String>>
       BLOCKER_CHECKS =
-          List.of(
-              SwitchoverTargets::streamingBlocker,
-              SwitchoverTargets::lagBlocker,
-              SwitchoverTargets::replayBlocker);
+          List.of(SwitchoverTargets::streamingBlocker, SwitchoverTargets::replayBlocker);
 
   private SwitchoverTargets() {}
 
@@ -44,24 +42,26 @@ public final class SwitchoverTargets {
    */
   static List<PromotionCandidate> rankStandbys(
       DecisionSnapshot snapshot, @Nullable NodeId requestedTarget, Readiness readiness) {
-    return rankTargets(snapshot, requestedTarget, readiness, false);
+    return rankTargets(snapshot, requestedTarget, readiness, Set.of());
   }
 
   /** Ranks the standbys for a manager that restarts the former primary as a standby at once. */
   static List<PromotionCandidate> withRejoiningPrimary(
       DecisionSnapshot snapshot, @Nullable NodeId requestedTarget) {
-    return rankTargets(snapshot, requestedTarget, Readiness.NO_FINDINGS, true);
+    return rankTargets(
+        snapshot, requestedTarget, Readiness.NO_FINDINGS, Set.of(SwitchoverRules.NOT_READY_RULE));
   }
 
-  private static List<PromotionCandidate> rankTargets(
+  /** Ranks the standbys without the checks that these overrides waive. */
+  static List<PromotionCandidate> rankTargets(
       DecisionSnapshot snapshot,
       @Nullable NodeId requestedTarget,
       Readiness readiness,
-      boolean primaryRejoins) {
+      Set<String> overrides) {
     Policy policy = snapshot.cluster().policy();
     return DecisionFacts.of(snapshot.rankedBy(readiness)).candidates().stream()
         .map(candidate -> applyClosedRegionRule(candidate, requestedTarget))
-        .map(candidate -> applyBlockerChecks(snapshot, candidate, primaryRejoins))
+        .map(candidate -> applyBlockerChecks(snapshot, candidate, overrides))
         .map(candidate ->
             candidate.eligible()
                 ? ReadinessRules.applyBlockers(candidate, readiness, Severity::forbidsSwitchover)
@@ -112,7 +112,7 @@ public final class SwitchoverTargets {
   }
 
   private static PromotionCandidate applyBlockerChecks(
-      DecisionSnapshot snapshot, PromotionCandidate candidate, boolean primaryRejoins) {
+      DecisionSnapshot snapshot, PromotionCandidate candidate, Set<String> overrides) {
     if (!candidate.eligible()) {
       return candidate;
     }
@@ -121,7 +121,13 @@ public final class SwitchoverTargets {
             .flatMap(standby ->
                 Stream.concat(
                     BLOCKER_CHECKS.stream().map(it -> it.apply(snapshot, standby)),
-                    Stream.ofNullable(primaryRejoins ? null : quorumBlocker(snapshot, standby))))
+                    Stream.of(
+                        overrides.contains(SwitchoverRules.LONG_PAUSE_RULE)
+                            ? null
+                            : lagBlocker(snapshot, standby),
+                        overrides.contains(SwitchoverRules.NOT_READY_RULE)
+                            ? null
+                            : quorumBlocker(snapshot, standby))))
             .filter(Objects::nonNull)
             .findFirst()
             .orElse(null);
@@ -138,7 +144,7 @@ public final class SwitchoverTargets {
         .orElse(null);
   }
 
-  private static @Nullable String lagBlocker(DecisionSnapshot snapshot, NodeObservations target) {
+  static @Nullable String lagBlocker(DecisionSnapshot snapshot, NodeObservations target) {
     long lagBytes =
         currentState(snapshot.primary())
             .flatMap(primary ->
@@ -165,8 +171,7 @@ public final class SwitchoverTargets {
   }
 
   /** The former primary does not count, because it rejoins later. */
-  private static @Nullable String quorumBlocker(
-      DecisionSnapshot snapshot, NodeObservations target) {
+  static @Nullable String quorumBlocker(DecisionSnapshot snapshot, NodeObservations target) {
     List<Node> followers =
         snapshot.observations().others().stream()
             .filter(SwitchoverTargets::isStreaming)

@@ -523,6 +523,11 @@ public final class Failover {
    */
   FailoverResult rollBack(String rule, String reason)
       throws FailoverLogException, InterruptedException {
+    return rollBack(rule, reason, !rule.equals(PRIMARY_BACK_RULE));
+  }
+
+  FailoverResult rollBack(String rule, String reason, boolean needsAllStandbys)
+      throws FailoverLogException, InterruptedException {
     state = state.nextState(Trigger.ROLL_BACK);
     formerPrimaryFencer.cancel();
     List<Node> detachedNodes = standbys.possiblyDetached();
@@ -537,7 +542,7 @@ public final class Failover {
                 node -> stepAuthorizer.runStep(FailoverStep.LIFT, node, () -> unfence(node)))
             .await()
             .size();
-    if (restoredCount < standbys.possiblyDetached().size() && !rule.equals(PRIMARY_BACK_RULE)) {
+    if (restoredCount < standbys.possiblyDetached().size() && needsAllStandbys) {
       return new FailoverResult.Suspended(
           reason
               + "; not every standby could be reattached"
@@ -577,6 +582,10 @@ public final class Failover {
 
   FailoverHooks hooks() {
     return hooks;
+  }
+
+  ParallelExecutor executor() {
+    return executor;
   }
 
   FailoverState state() {

@@ -184,6 +184,18 @@ final class FailoverStandbys {
         });
   }
 
+  /** Records the intent for {@link #attach}. A rollback restores these standbys. */
+  void recordAttachIntent(List<Node> standbys) throws FailoverLogException {
+    authorizer.recordIntent(Map.of(FailoverStep.REPOINT, standbys));
+    standbys.forEach(node -> mayBeDetached.add(node.id()));
+  }
+
+  /** See {@link NodeOperations#attach}. */
+  boolean attach(Node node, Node source) throws NodeOperationException, InterruptedException {
+    String upstream = upstreams.getOrDefault(node.id(), "");
+    return runStep(FailoverStep.REPOINT, node, () -> nodeOperations.attach(node, upstream, source));
+  }
+
   /** A standby that only a previous leader instance has read is assumed to work. */
   boolean canFollowSoon(Node standby) {
     StandbyPosition standbyPosition = position(standby);

@@ -152,6 +152,48 @@ public interface NodeOperations {
   Lsn catchUp(Node standby, Lsn position, Duration timeout)
       throws NodeOperationException, InterruptedException;
 
+  /**
+   * The WAL positions and settings of a server.
+   *
+   * @param replayed equals the flush position on a primary
+   */
+  record WalStatus(Lsn flushed, Lsn replayed, long segmentBytes, boolean archives) {
+    /** Creates the status of a server with default settings and nothing to replay. */
+    public WalStatus(Lsn position) {
+      this(position, position, 16 << 20, false);
+    }
+  }
+
+  WalStatus walStatus(Node node) throws NodeOperationException;
+
+  /** Writes about this much WAL without changing data, and returns the flush position. */
+  default Lsn padWal(Node primary, long bytes) throws NodeOperationException {
+    throw new NodeOperationException(false, "WAL cannot be padded on " + primary.name());
+  }
+
+  /**
+   * Points a standby at another standby, without waiting. {@link #reattach} reverts this.
+   *
+   * @param upstream its previous {@code primary_conninfo}, in which host and port are replaced
+   * @return false if nothing was changed, because the source cannot provide the standby's slot
+   */
+  boolean attach(Node standby, String upstream, Node source) throws NodeOperationException;
+
+  /**
+   * Waits until the standby's current connection leads to the source and has reached the position.
+   *
+   * @param endConflicts whether to terminate sessions that block its replay
+   * @return false on timeout
+   */
+  boolean awaitStream(
+      Node standby, Node source, Lsn position, boolean endConflicts, Duration timeout)
+      throws NodeOperationException, InterruptedException;
+
+  /** Waits briefly for the standby's stream to end, and returns whether it has. */
+  default boolean awaitStreamEnd(Node standby) throws NodeOperationException {
+    throw new NodeOperationException(false, "the stream cannot be observed on " + standby.name());
+  }
+
   /** Runs a checkpoint, so that a shutdown soon afterwards has little to write. */
   default void checkpoint(Node primary, Duration timeout) throws NodeOperationException {}
 

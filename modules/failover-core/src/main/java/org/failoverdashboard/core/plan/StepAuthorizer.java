@@ -69,15 +69,16 @@ final class StepAuthorizer {
   }
 
   /**
-   * Also records the rollback steps, in case later writes fail. They are reported only when they
-   * run.
+   * Also records steps that may follow, such as a rollback, in case later writes fail. They are
+   * reported only when they run.
    */
   void recordIntent(
-      Map<FailoverStep, List<Node>> nodesByStep, Map<FailoverStep, List<Node>> rollbackSteps)
+      Map<FailoverStep, List<Node>> nodesByStep, Map<FailoverStep, List<Node>> laterSteps)
       throws FailoverLogException {
-    Map<FailoverStep, List<Node>> allSteps = new EnumMap<>(rollbackSteps);
+    Map<FailoverStep, List<Node>> allSteps = new EnumMap<>(laterSteps);
     allSteps.putAll(nodesByStep);
-    recordIntent(nodesByStep, () -> failoverLog.recordIntent(claim, allSteps));
+    record(allSteps, () -> failoverLog.recordIntent(claim, allSteps));
+    nodesByStep.forEach(listener::intended);
   }
 
   /** Records an intent with a custom write instead of {@link FailoverLog#recordIntent}. */

@@ -12,13 +12,15 @@ import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.domain.SwitchoverForecast;
+import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.slots.LogicalSlotRules;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one switchover: quiesces the primary, waits for the target to catch up, and promotes it.
- * Queries and records come first where possible, to shorten the write outage.
+ * Executes one switchover: after the {@link SwitchoverPreparation}, it quiesces the primary, waits
+ * for the last WAL, and promotes the target.
  *
  * <p>The invariants of {@link Failover} apply. The target must hold all WAL up to a position read
  * after the primary was quiesced, and no follower may hold more. A failure before the intent to
@@ -27,16 +29,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Switchover {
   private static final Duration QUIESCE_TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+  /**
+   * The wait for the last WAL ends if none arrives for this long. It doubles on a link that is
+   * known to be slow.
+   */
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
+
+  /** Ends even a wait with progress, unless the operator has accepted a long pause. */
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
 
   /** Longer than a fetch from the WAL archive may take (docs/concepts/failover.md). */
   private static final Duration BLOCKED_REPLAY_TIMEOUT = Duration.ofSeconds(3);
-
-  /**
-   * How often the control database is checked during a wait. An outage must be detected while this
-   * instance can still release the primary ({@link FailoverLog#WRITE_TIMEOUT}).
-   */
-  private static final Duration INTENT_RENEWAL_INTERVAL = Duration.ofMillis(500);
 
   private final FailoverClaim claim;
   private final Node primary;
@@ -45,10 +50,10 @@ public final class Switchover {
   private final SwitchoverListener listener;
   private final Failover failover;
   private final Time time;
-  private SlotHandover slots = SlotHandover.NONE;
-  private PrimaryShutdown shutdown = PrimaryShutdown.NONE;
+
   private Runnable resumeClients = () -> {};
   private boolean quiescing;
+  private boolean primaryStopped;
   private boolean primaryReleased;
 
   /**
@@ -71,47 +76,87 @@ public final class Switchover {
     this.time = time;
   }
 
-  /**
-   * Runs the switchover together with a handover of logical slots.
-   *
-   * @param resumeClients runs after a rollback, so that clients do not wait for the failure hook
-   */
-  public FailoverResult begin(SlotHandover slots, PrimaryShutdown shutdown, Runnable resumeClients)
-      throws InterruptedException {
-    this.slots = slots;
-    this.shutdown = shutdown;
-    this.resumeClients = resumeClients;
-    FailoverResult result = begin();
-    if (result instanceof FailoverResult.Completed completed
-        && completed.primary().id().equals(target.id())) {
-      slots.complete();
+  /** Runs the switchover, and rolls it back on failure. */
+  public FailoverResult begin(SwitchoverOptions options) throws InterruptedException {
+    resumeClients = options.environment()::resumeClients;
+    try {
+      FailoverResult result = switchOverOrRollBack(options.withNodesOf(topology().cluster()));
+      if (result instanceof FailoverResult.Completed completed
+          && completed.primary().id().equals(target.id())) {
+        options.slots().complete();
+      }
+      return result;
+    } catch (FailoverLogException logFailure) {
+      List<Node> changedStandbys = failover.standbys().possiblyDetached();
+      if (!quiescing) {
+        failover.restoreUnrecorded(changedStandbys);
+        return new FailoverResult.Suspended(logFailure.reason(), logFailure.reason());
+      }
+      return failover.state().isPromotionRecorded()
+          ? new FailoverResult.Suspended(logFailure.reason())
+          : releasePrimaryUnrecorded(changedStandbys, logFailure.reason());
+    } finally {
+      if (!primaryStopped || !failover.state().isPromotionRecorded()) {
+        options.shutdown().cancel();
+      }
     }
-    return result;
   }
 
-  /** Runs the switchover, and rolls it back on failure. */
-  public FailoverResult begin() throws InterruptedException {
-    List<Node> standbys = List.of();
+  private FailoverResult switchOverOrRollBack(SwitchoverOptions options)
+      throws FailoverLogException, InterruptedException {
     try {
-      standbys = List.copyOf(failover.prepareDetach());
-      // The hook runs while the primary still accepts writes, so it does not extend the outage.
-      FailoverHooks.Refusal veto =
-          standbys.contains(target) ? failover.hooks().beforePromotion(target).orElse(null) : null;
-      if (veto != null) {
-        return rollBack(veto.rule(), veto.reason());
-      }
+      List<Node> standbys = List.copyOf(failover.prepareDetach());
+      TargetFollowers followers = new TargetFollowers(options, failover, nodeOperations, time);
+      SwitchoverPreparation.Result prepared = prepare(options, standbys, followers);
       failover
           .authorizer()
           .recordIntent(
               Map.of(FailoverStep.QUIESCE, List.of(primary)),
-              Map.of(FailoverStep.RELEASE, List.of(primary), FailoverStep.RESTORE, standbys));
+              Map.of(FailoverStep.RELEASE, List.of(primary), FailoverStep.CUT, standbys));
       quiescing = true;
-      return quiesceAndPromote(standbys);
-    } catch (FailoverLogException logFailure) {
-      return quiescing && !failover.state().isPromotionRecorded()
-          ? releasePrimaryUnrecorded(standbys, logFailure.reason())
-          : new FailoverResult.Suspended(logFailure.reason());
+      Lsn endLsn = stopWrites(options, prepared);
+      attachRemaining(options, prepared, followers);
+      if (prepared.stopsPrimary()) {
+        stopPrimary(options.shutdown());
+      }
+      requirePromotable(detachTarget(), endLsn);
+    } catch (SwitchoverException failure) {
+      return quiescing ? rollBack(failure.rule(), failure.reason()) : endPreparation(failure);
     }
+    listener.fenced(primary.name() + " is read-only and no longer acknowledges commits");
+    return failover.finish(target, estimateDataLoss());
+  }
+
+  private SwitchoverPreparation.Result prepare(
+      SwitchoverOptions options, List<Node> standbys, TargetFollowers followers)
+      throws SwitchoverException, FailoverLogException, InterruptedException {
+    if (!standbys.contains(target)) {
+      throw new SwitchoverException("target-lost", failover.standbys().notDetachedReason(target));
+    }
+    FailoverHooks.Refusal veto = failover.hooks().beforePromotion(target).orElse(null);
+    if (veto != null) {
+      throw new SwitchoverException(veto.rule(), veto.reason());
+    }
+    failover.authorizer().recordIntent(Map.of(), Map.of(FailoverStep.RESTORE, standbys));
+    SwitchoverPreparation.Result prepared =
+        new SwitchoverPreparation(options, primary, failover, nodeOperations, time)
+            .run(standbys.stream().filter(node -> !node.equals(target)).toList(), followers);
+    try {
+      options.environment().pauseClients();
+    } catch (NodeOperationException failure) {
+      throw new SwitchoverException(SwitchoverRules.POOLER_RULE, failure);
+    }
+    return prepared;
+  }
+
+  private FailoverResult endPreparation(SwitchoverException failure)
+      throws FailoverLogException, InterruptedException {
+    resumeClients.run();
+    failover.authorizer().requireLastRecord();
+    // The supervisor repoints an unavailable standby when it returns.
+    FailoverResult result = failover.rollBack(failure.rule(), failure.reason(), false);
+    listener.preparationFailed(primary, failure.reason());
+    return result;
   }
 
   /**
@@ -167,50 +212,54 @@ public final class Switchover {
     }
   }
 
-  /** Detaches the other standbys in parallel with quiescing the primary. */
-  private FailoverResult quiesceAndPromote(Collection<Node> standbys)
-      throws FailoverLogException, InterruptedException {
-    if (!standbys.contains(target)) {
-      return rollBack("target-lost", failover.standbys().notDetachedReason(target));
-    }
-    List<Node> otherStandbys = standbys.stream().filter(node -> !node.equals(target)).toList();
-    ParallelExecutor.Pending<StandbyPosition> pendingDetach =
-        failover.standbys().startDetach(otherStandbys);
-    Lsn endLsn;
+  /** Returns the end of the primary's WAL, once the target has received it. */
+  private Lsn stopWrites(SwitchoverOptions options, SwitchoverPreparation.Result prepared)
+      throws SwitchoverException, FailoverLogException, InterruptedException {
+    Lsn endLsn = quiescePrimary();
+    listener.quiesced(primary, endLsn);
+    boolean hadReaders;
     try {
+      hadReaders = options.slots().stopConsumers();
+    } catch (NodeOperationException failure) {
+      throw new SwitchoverException(LogicalSlotRules.SLOT_LOSS_RULE, failure);
+    }
+    List<StandbyPosition> detached = new ArrayList<>(prepared.detached());
+    if (!prepared.remaining().isEmpty()) {
+      // The primary needs these streams after a rollback, so they end only after the longest wait.
+      catchUpTarget(endLsn, options, prepared);
+      detached.addAll(failover.standbys().startDetach(prepared.remaining()).await().values());
+      hadReaders = true;
+    }
+    if (hadReaders || detached.stream().anyMatch(it -> it.receivesFrom() != null)) {
+      // A quiesced primary still writes WAL, and no standby or logical consumer may be ahead of the
+      // target.
+      endRemainingSenders(detached);
       endLsn = quiescePrimary();
-      listener.quiesced(primary, endLsn);
-    } catch (NodeOperationException failure) {
-      pendingDetach.await();
-      return rollBack("not-quiesced", failure.reason());
     }
-    boolean hadConsumers;
-    try {
-      hadConsumers = slots.stopConsumers();
-    } catch (NodeOperationException failure) {
-      pendingDetach.await();
-      return rollBack(LogicalSlotRules.SLOT_LOSS_RULE, failure.reason());
-    }
-    Collection<StandbyPosition> detachedPositions = pendingDetach.await().values();
-    return otherStandbys.isEmpty() && !hadConsumers
-        ? catchUpAndPromote(endLsn)
-        : rereadPositionAndPromote(detachedPositions);
+    catchUpTarget(endLsn, options, prepared);
+    return endLsn;
   }
 
-  /**
-   * A quiesced primary still writes WAL. Its position is read again after the detach, so that no
-   * other standby or logical consumer can be ahead of the target.
-   */
-  private FailoverResult rereadPositionAndPromote(Collection<StandbyPosition> otherPositions)
-      throws FailoverLogException, InterruptedException {
-    Lsn endLsn;
-    try {
-      endRemainingSenders(otherPositions);
-      endLsn = quiescePrimary();
-    } catch (NodeOperationException failure) {
-      return rollBack("not-quiesced", failure.reason());
+  /** Completes the new replication path while a rollback is still possible. */
+  private void attachRemaining(
+      SwitchoverOptions options, SwitchoverPreparation.Result prepared, TargetFollowers followers)
+      throws SwitchoverException, FailoverLogException, InterruptedException {
+    List<Node> standbys = new ArrayList<>(prepared.remaining());
+    Node relay = prepared.relay();
+    if (relay != null) {
+      try {
+        catchUpTarget(failover.standbys().detachNow(relay).position(), options, prepared);
+      } catch (NodeOperationException failure) {
+        throw new SwitchoverException(WalTransfer.BEHIND_RULE, failure);
+      }
+      // Otherwise, the two would stream from each other.
+      detachTarget();
+      standbys.add(relay);
     }
-    return catchUpAndPromote(endLsn);
+    if (!followers.suffice() && !options.acceptsUnreadyTarget()) {
+      followers.attach(standbys, CONNECT_TIMEOUT, this::confirmLease);
+      followers.require(List.of());
+    }
   }
 
   /** A standby with blocked replay keeps receiving until the primary ends the connection. */
@@ -232,93 +281,93 @@ public final class Switchover {
     }
   }
 
-  private FailoverResult catchUpAndPromote(Lsn endLsn)
-      throws FailoverLogException, InterruptedException {
+  private void catchUpTarget(
+      Lsn endLsn, SwitchoverOptions options, SwitchoverPreparation.Result prepared)
+      throws SwitchoverException, FailoverLogException, InterruptedException {
+    boolean slowLink =
+        prepared.relay() != null || prepared.catchUp().compareTo(SwitchoverForecast.CAUGHT_UP) > 0;
+    Duration limit =
+        options.acceptsLongPause()
+            ? CATCH_UP_TIMEOUT.plus(prepared.catchUp().multipliedBy(3))
+            : CATCH_UP_TIMEOUT;
+    WalTransfer transfer = new WalTransfer(target, nodeOperations, time);
     try {
-      catchUpTarget(endLsn);
-    } catch (NodeOperationException failure) {
-      listener.failed(FailoverStep.QUIESCE, target, failure.reason());
-      return rollBack("target-behind", failure.reason());
-    }
-    try {
-      if (shutdown != PrimaryShutdown.NONE) {
-        failover.authorizer().confirmIntent(FailoverStep.QUIESCE, primary);
-        shutdown.run();
+      WalTransfer.Progress progress =
+          transfer.await(
+              endLsn, limit, STALL_TIMEOUT.multipliedBy(slowLink ? 2 : 1), this::confirmLease);
+      if (!progress.isComplete()) {
+        throw transfer.failure(progress);
       }
+    } catch (SwitchoverException failure) {
+      listener.failed(FailoverStep.QUIESCE, target, failure.reason());
+      throw failure;
+    }
+  }
+
+  private void stopPrimary(PrimaryShutdown shutdown)
+      throws FailoverLogException, InterruptedException {
+    if (shutdown == PrimaryShutdown.NONE) {
+      return;
+    }
+    confirmLease();
+    try {
+      primaryStopped = shutdown.isPlanned();
+      shutdown.run();
     } catch (NodeOperationException failure) {
       // A failing host must not prevent the switchover from it.
       listener.failed(FailoverStep.QUIESCE, primary, failure.reason());
     }
-    return detachAndPromote(endLsn);
   }
 
-  private void catchUpTarget(Lsn endLsn)
-      throws NodeOperationException, FailoverLogException, InterruptedException {
-    long startNanos = time.nanoTime();
-    Lsn targetLsn = nodeOperations.catchUp(target, endLsn, INTENT_RENEWAL_INTERVAL);
-    for (int intervalCount = 1; targetLsn.compareTo(endLsn) < 0; intervalCount++) {
-      Duration elapsed = elapsedWait(startNanos, intervalCount);
-      if (elapsed.compareTo(CATCH_UP_TIMEOUT) >= 0) {
-        throw new NodeOperationException(
-            false,
-            "%s holds WAL up to %s after %d ms, and the primary's ends at %s"
-                .formatted(target.name(), targetLsn, elapsed.toMillis(), endLsn));
-      }
-      failover.authorizer().confirmIntent(FailoverStep.QUIESCE, primary);
-      targetLsn = nodeOperations.catchUp(target, endLsn, INTENT_RENEWAL_INTERVAL);
-    }
-  }
-
-  /** Includes the time for recording intents, which also delays clients. */
-  private Duration elapsedWait(long startNanos, int intervals) {
-    Duration elapsed = Duration.ofNanos(time.nanoTime() - startNanos);
-    Duration requestedWait = INTENT_RENEWAL_INTERVAL.multipliedBy(intervals);
-    return elapsed.compareTo(requestedWait) > 0 ? elapsed : requestedWait;
-  }
-
-  private Lsn quiescePrimary() throws NodeOperationException, InterruptedException {
-    return failover
+  /** Also renews the intent to detach the target, which saves that step a round trip. */
+  private void confirmLease() throws FailoverLogException {
+    failover
         .authorizer()
-        .runStep(
-            FailoverStep.QUIESCE,
-            primary,
-            () -> nodeOperations.quiesce(primary, claim.term(), QUIESCE_TIMEOUT));
+        .recordIntent(
+            Map.of(),
+            Map.of(FailoverStep.QUIESCE, List.of(primary), FailoverStep.CUT, List.of(target)));
   }
 
-  private FailoverResult detachAndPromote(Lsn endLsn)
-      throws FailoverLogException, InterruptedException {
-    StandbyPosition position;
+  private Lsn quiescePrimary() throws SwitchoverException, InterruptedException {
     try {
-      position = detachTarget();
+      return failover
+          .authorizer()
+          .runStep(
+              FailoverStep.QUIESCE,
+              primary,
+              () -> nodeOperations.quiesce(primary, claim.term(), QUIESCE_TIMEOUT));
     } catch (NodeOperationException failure) {
-      return rollBack("target-lost", failure.reason());
+      throw new SwitchoverException("not-quiesced", failure);
     }
+  }
+
+  private void requirePromotable(StandbyPosition position, Lsn endLsn) throws SwitchoverException {
     String lossReason = findLossReason(position, endLsn);
     if (lossReason != null) {
-      return rollBack("target-lost", target.name() + " " + lossReason);
+      throw new SwitchoverException("target-lost", target.name() + " " + lossReason);
     }
     if (position.staysInRecovery()) {
-      return rollBack(
+      throw new SwitchoverException(
           "target-held-up",
           target.name() + " would not accept writes soon: " + position.heldUpBy());
     }
-    listener.fenced(primary.name() + " is read-only and no longer acknowledges commits");
-    return failover.finish(target, estimateDataLoss());
   }
 
   /** Some delays, such as a slow archive, become visible only after the detach. */
   private StandbyPosition detachTarget()
-      throws NodeOperationException, FailoverLogException, InterruptedException {
-    StandbyPosition position = failover.standbys().detachNow(target);
-    long startNanos = time.nanoTime();
-    for (int intervalCount = 0;
-        position.staysInRecovery()
-            && elapsedWait(startNanos, intervalCount).compareTo(BLOCKED_REPLAY_TIMEOUT) < 0;
-        intervalCount++) {
-      failover.authorizer().confirmIntent(FailoverStep.QUIESCE, primary);
-      position = nodeOperations.awaitPromotable(position, INTENT_RENEWAL_INTERVAL);
+      throws SwitchoverException, FailoverLogException, InterruptedException {
+    try {
+      StandbyPosition position = failover.standbys().detachNow(target);
+      WaitTimer timer = new WaitTimer(time);
+      while (position.staysInRecovery() && !timer.hasReached(BLOCKED_REPLAY_TIMEOUT)) {
+        confirmLease();
+        position = nodeOperations.awaitPromotable(position, WaitTimer.INTERVAL);
+        timer.countPoll();
+      }
+      return position;
+    } catch (NodeOperationException failure) {
+      throw new SwitchoverException("target-lost", failure);
     }
-    return position;
   }
 
   /** Sessions with asynchronous commits can bypass the fence by turning read-only mode off. */

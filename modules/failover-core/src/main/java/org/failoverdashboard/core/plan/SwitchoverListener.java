@@ -14,4 +14,9 @@ public interface SwitchoverListener extends FailoverListener {
 
   /** The switchover failed, and the primary accepts writes again. */
   void released(Node primary, String reason);
+
+  /** The switchover ended before it stopped writes. */
+  default void preparationFailed(Node primary, String reason) {
+    released(primary, reason);
+  }
 }

@@ -116,7 +116,8 @@ record ReadinessCheck(
                 nodeHits.stream()
                     .map(hit -> hit.formatMessage(statement))
                     .distinct()
-                    .collect(joining(";\n", "", ";"))));
+                    .collect(joining(";\n", "", ";"))),
+        TargetOutages.affectedNodes(id, nodeHits, context));
   }
 
   /**

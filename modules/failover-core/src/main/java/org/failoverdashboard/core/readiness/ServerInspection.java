@@ -153,6 +153,8 @@ public record ServerInspection(
     OTHER_HOST,
     /** Its {@code primary_conninfo} lets it stream only from a host that a certificate names. */
     CHECKS_HOST,
+    /** Its {@code primary_conninfo} rejects an expired server certificate. */
+    CHECKS_CERTIFICATE,
     /** Its {@code primary_conninfo} contains a password, and a change of it would be logged. */
     LOGGED_PASSWORD,
     /**

@@ -220,4 +220,16 @@ final class StandbyFindings {
                             "Copy the primary's replication entries to its pg_hba.conf"
                                 + " and reload."))));
   }
+
+  /** Finds the expired certificates of the servers that standbys may have to stream from. */
+  static Stream<Hit> findExpiredCertificates(ReadinessContext context) {
+    boolean verified =
+        context.standbys().anyMatch(it -> it.firstFact(Kind.CHECKS_CERTIFICATE).isPresent());
+    return context
+        .respondingServers()
+        .filter(server -> !server.inRecovery() || server.node().promotion() != Promotion.NEVER)
+        .filter(server ->
+            verified && server.all(Kind.CERTIFICATE).anyMatch(it -> it.more().equals("expired")))
+        .map(server -> Hit.clusterWide(server.node().name(), ""));
+  }
 }

@@ -30,6 +30,13 @@ final class WriteChecks {
               "Add a standby and list it in synchronous_standby_names on every node, or"
                   + " be prepared to let the new primary commit without one (commit-alone,"
                   + " docs/operations/switchover-and-failover.md)."),
+          new ReadinessCheck(
+              "certificate-expired",
+              HOLDS_WRITES_UP,
+              "a server certificate has expired, and the standbys verify certificates",
+              StandbyFindings::findExpiredCertificates,
+              "The server certificate has expired on {name}. Open streams continue, but no standby can connect there after a failover, switchover or restart.",
+              "Renew the certificate, and reload the server."),
           // PostgreSQL's xlogarchive.c: RestoreArchivedFile, ExecuteRecoveryCommand.
           new ReadinessCheck(
               "command-ends-standby",

@@ -117,8 +117,9 @@ public interface FailoverRepository extends FailoverLog {
   void confirmFollow(Cluster cluster, Node standby, long token) throws FailoverLogException;
 
   /**
-   * Returns whether the standby was unavailable when this primary was replaced, and has been
-   * neither repointed nor promoted since.
+   * Returns whether a cascade from this node would be unintended. Either the standby has not been
+   * seen following a primary since the node was replaced, or a switchover that attached it was just
+   * rolled back.
    */
   boolean missedReplacement(ClusterId cluster, NodeId replacedNode, NodeId standby)
       throws FailoverLogException;

@@ -16,6 +16,7 @@ import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.domain.SwitchoverPlan;
 import org.failoverdashboard.core.plan.Failover;
 import org.failoverdashboard.core.plan.FailoverAdvisor;
 import org.failoverdashboard.core.plan.FailoverClaim;
@@ -26,6 +27,7 @@ import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.plan.Switchover;
+import org.failoverdashboard.core.plan.SwitchoverOptions;
 import org.failoverdashboard.core.supervise.fleet.FailoverQueue;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
@@ -109,9 +111,19 @@ final class FailoverWarmUp {
     FailoverClaim claim = createClaim(preFailoverTopology, target.id());
     NodeOperations nodeOperations = new NoOpNodeOperations(preFailoverTopology);
     Failover failover = createFailover(claim, nodeOperations, parallelExecutor, time);
+    List<Node> standbys = preFailoverTopology.standbys();
+    SwitchoverPlan plan =
+        new SwitchoverPlan(
+            target,
+            standbys.stream().filter(it -> !it.equals(target) && !it.maintenance()).toList(),
+            List.of(),
+            standbys,
+            standbys,
+            SwitchoverPlan.Quorum.NONE,
+            SwitchoverPlan.Quorum.NONE);
     return new Switchover(
             claim, target, nodeOperations, createIncident(time).report("", 0), failover, time)
-        .begin();
+        .begin(new SwitchoverOptions(plan));
   }
 
   private static FailoverClaim createClaim(
@@ -190,6 +202,22 @@ final class FailoverWarmUp {
     @Override
     public Lsn catchUp(Node standby, Lsn position, Duration timeout) {
       return position;
+    }
+
+    @Override
+    public WalStatus walStatus(Node node) {
+      return new WalStatus(electorate.position());
+    }
+
+    @Override
+    public boolean attach(Node standby, String upstream, Node source) {
+      return true;
+    }
+
+    @Override
+    public boolean awaitStream(
+        Node standby, Node source, Lsn position, boolean endConflicts, Duration timeout) {
+      return true;
     }
 
     @Override

@@ -60,7 +60,10 @@ final class StandbyRepointer {
 
   private final Set<NodeId> repointingNodes = ConcurrentHashMap.newKeySet();
 
-  /** Standbys whose upstream is intentional, with the term in which that was checked. */
+  /** Standbys whose cascade is intentional, with the term in which that was checked. */
+  private final Map<NodeId, Long> intendedCascadeTerms = new ConcurrentHashMap<>();
+
+  /** Standbys whose upstream needs no record, with the term in which that was checked. */
   private final Map<NodeId, Long> verifiedUpstreamTerms = new ConcurrentHashMap<>();
 
   /** Standbys with a valid upstream that were already given time to connect. */
@@ -83,7 +86,10 @@ final class StandbyRepointer {
         Stream.concat(
                 RepointCandidate.disconnected(observations).stream(),
                 RepointCandidate.cascades(observations).stream()
-                    .filter(cascade -> !isIntentionalUpstream(cascade)))
+                    .filter(cascade ->
+                        !Objects.equals(
+                            intendedCascadeTerms.get(cascade.node().id()),
+                            observations.cluster().term())))
             .toList();
     Set<NodeId> ids =
         Set.copyOf(candidates.stream().map(candidate -> candidate.node().id()).toList());
@@ -266,6 +272,7 @@ final class StandbyRepointer {
       return true;
     }
     verifiedUpstreamTerms.put(node, cluster.term());
+    intendedCascadeTerms.put(node, cluster.term());
     return false;
   }
 
@@ -341,7 +348,7 @@ final class StandbyRepointer {
         "node.follows_again",
         upstreamStandby
             .map(formerPrimary ->
-                "%s was unavailable when %s was replaced, and was repointed to %s"
+                "%s still streamed from %s after a failover or switchover, and was repointed to %s"
                     .formatted(node.name(), formerPrimary.name(), primary.name()))
             .orElse(
                 "%s had lost its connection to the primary, and now streams from %s"

@@ -51,6 +51,7 @@ class FakeWorld
 
     boolean fenced;
     boolean diskFull;
+    boolean rejectsReplication;
 
     /** Something keeps it in recovery when it is promoted. */
     boolean promotionBlocked;
@@ -278,6 +279,29 @@ class FakeWorld
   @Override
   public Lsn catchUp(Node standby, Lsn position, Duration maxWait) throws NodeOperationException {
     throw new AssertionError("no failover waits for a standby");
+  }
+
+  @Override
+  public WalStatus walStatus(Node node) throws NodeOperationException {
+    call("read WAL of " + node.name());
+    return new WalStatus(new Lsn(requireRunning(node).position));
+  }
+
+  @Override
+  public boolean attach(Node standby, String upstream, Node source) throws NodeOperationException {
+    call("attach " + standby.name());
+    requireIntent(FailoverStep.REPOINT, standby);
+    requireRunning(standby).upstream = "host=" + source.name();
+    return true;
+  }
+
+  @Override
+  public boolean awaitStream(
+      Node standby, Node source, Lsn position, boolean endConflicts, Duration timeout)
+      throws NodeOperationException {
+    call("await stream of " + standby.name());
+    return requireRunning(standby).receivesFrom == null
+        && !server(source.name()).rejectsReplication;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.plan;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.domain.SwitchoverPlan;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
@@ -24,6 +26,16 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
 
   HookRunner hooks = HookRunner.NONE;
   boolean readOnly;
+
+  /** The bytes that the target receives during one poll. */
+  long bytesPerPoll = Long.MAX_VALUE;
+
+  Runnable onPollTimeout = () -> {};
+
+  /** The sizes of the padding that the primary wrote. */
+  final List<Long> padding = new ArrayList<>();
+
+  /** The target stops receiving WAL once the primary is quiesced. */
   boolean targetStuck;
 
   /** Sessions come back as fast as they are ended. */
@@ -77,7 +89,9 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
     if (writesBackgroundWal && !server("alpha").down) {
       server("alpha").position += 1;
     }
-    receiveWal("beta", LAG_BYTES);
+    if (bytesPerPoll == Long.MAX_VALUE) {
+      receiveWal("beta", LAG_BYTES);
+    }
     receiveWal("gamma", 0);
     if (writableNodes.contains("alpha")) {
       acknowledgedPosition = Math.max(server("beta").position, server("gamma").position);
@@ -125,12 +139,26 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
 
   @Override
   public Lsn catchUp(Node standby, Lsn position, Duration timeout) throws NodeOperationException {
-    call("catch up " + standby.name());
+    call((readOnly ? "catch up " : "measure lag of ") + standby.name());
     Server server = requireRunning(standby);
-    if (!targetStuck) {
-      server.position = Math.max(server.position, server("alpha").position);
+    if (!targetStuck || !readOnly) {
+      server.position +=
+          Math.clamp(
+              server("alpha").position - server.position,
+              0,
+              server.upstream.equals("host=alpha") ? bytesPerPoll : Long.MAX_VALUE);
+    }
+    if (server.position < position.bytes()) {
+      onPollTimeout.run();
     }
     return new Lsn(server.position);
+  }
+
+  @Override
+  public Lsn padWal(Node primary, long bytes) {
+    padding.add(bytes);
+    server("alpha").position += bytes;
+    return new Lsn(server("alpha").position);
   }
 
   @Override
@@ -167,5 +195,10 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
   @Override
   public void released(Node primary, String reason) {
     log.add("released " + primary.name());
+  }
+
+  /** Plans a switchover to beta from the cluster's observations. */
+  static SwitchoverOptions options(TestCluster cluster) {
+    return new SwitchoverOptions(SwitchoverPlan.of(cluster.observations(), cluster.node("beta")));
   }
 }

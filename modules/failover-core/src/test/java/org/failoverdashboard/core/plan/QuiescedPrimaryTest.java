@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.plan.LivingWorld.options;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class QuiescedPrimaryTest extends LivingPrimary {
   @Test
   void doesNotFencePrimaryBeforeTargetIsPublished() throws InterruptedException {
-    assertThat(switchover().begin()).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(switchover().begin(options(cluster))).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence("published beta", "fence alpha")
@@ -23,7 +24,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
   void doesNotReleasePrimaryAfterPromotion(String failingCall) throws InterruptedException {
     world.onCall(failingCall, () -> world.databaseDown = true);
 
-    assertThat(switchover().begin())
+    assertThat(switchover().begin(options(cluster)))
         .isEqualTo(new FailoverResult.Suspended("the control database is down"));
 
     assertThat(world.alphaAcceptsWrites()).isFalse();
@@ -36,7 +37,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
     world.onCall("record [PROMOTE, REPOINT, PROVE]", () -> world.databaseDown = true);
     world.onCall("restore beta", () -> world.leading = false);
 
-    assertThat(switchover().begin()).isInstanceOf(FailoverResult.Suspended.class);
+    assertThat(switchover().begin(options(cluster))).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.alphaAcceptsWrites()).isFalse();
   }
@@ -50,7 +51,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
           world.databaseDown = true;
         });
 
-    assertThat(switchover().begin()).isInstanceOf(FailoverResult.Suspended.class);
+    assertThat(switchover().begin(options(cluster))).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.log)
         .endsWith(
@@ -62,7 +63,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
     world.targetStuck = true;
     world.onCall("release alpha", () -> world.server("alpha").unresponsive = true);
 
-    assertThat(switchover().begin()).isInstanceOf(FailoverResult.Suspended.class);
+    assertThat(switchover().begin(options(cluster))).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.log).contains("failed RELEASE alpha").doesNotContain("released alpha");
   }

@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.regions.api.hooks.Hook;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.junit.jupiter.api.Test;
 
 /** How a switchover treats logical consumers and pooled clients. */
-final class SwitchoverClientsTest extends LivingPrimary implements SlotHandover, HookRunner {
+final class SwitchoverClientsTest extends LivingPrimary
+    implements SlotHandover, HookRunner, SwitchoverOptions.Environment {
   private PrimaryShutdown shutdown = PrimaryShutdown.NONE;
   private boolean slotLost;
   private long consumerPosition;
@@ -39,6 +41,14 @@ final class SwitchoverClientsTest extends LivingPrimary implements SlotHandover,
   }
 
   @Test
+  void pausesClientsOnlyAfterThePreparation() throws InterruptedException {
+    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+
+    assertThat(world.log)
+        .containsSubsequence("await stream of gamma", "pause clients", "quiesce alpha");
+  }
+
+  @Test
   void stopsThePrimaryWhileTheTargetStillStreams() throws InterruptedException {
     shutdown = () -> world.log.add("stop alpha");
 
@@ -58,7 +68,20 @@ final class SwitchoverClientsTest extends LivingPrimary implements SlotHandover,
   }
 
   private FailoverResult switchOver() throws InterruptedException {
-    return switchover().begin(this, shutdown, () -> world.log.add("resume clients"));
+    return switchover()
+        .begin(
+            new SwitchoverOptions(
+                LivingWorld.options(cluster).plan(), Set.of(), false, this, shutdown, this));
+  }
+
+  @Override
+  public void pauseClients() {
+    world.log.add("pause clients");
+  }
+
+  @Override
+  public void resumeClients() {
+    world.log.add("resume clients");
   }
 
   @Override

@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.plan.LivingWorld.options;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
     world.server("beta").unresponsive = true;
     world.onCall("record CUT", () -> world.server("beta").unresponsive = false);
 
-    assertThat(switchover().begin())
+    assertThat(switchover().begin(options(cluster)))
         .isEqualTo(new FailoverResult.Abandoned("target-lost", "beta did not respond"));
   }
 
@@ -23,7 +24,8 @@ final class SwitchoverTargetTest extends LivingPrimary {
     world.onCall(
         "catch up beta", () -> world.onCall("catch up beta", () -> world.targetStuck = false));
 
-    assertThat(switchover().begin()).isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
+    assertThat(switchover().begin(options(cluster)))
+        .isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
   }
 
   /** Nobody can write meanwhile. */
@@ -31,7 +33,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
   void waitsThreeSecondsForBlockedTarget() throws InterruptedException {
     world.server("beta").replayBlocker = "its restore_command is running";
 
-    assertThat(switchover().begin()).isInstanceOf(FailoverResult.Abandoned.class);
+    assertThat(switchover().begin(options(cluster))).isInstanceOf(FailoverResult.Abandoned.class);
 
     assertThat(world.promotableWait).isEqualTo(Duration.ofSeconds(3));
   }
@@ -42,7 +44,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
     world.server("beta").replayBlocker = "its restore_command is running";
     world.onCall("cut beta", () -> world.databaseDown = true);
 
-    assertThat(switchover().begin()).isInstanceOf(FailoverResult.Suspended.class);
+    assertThat(switchover().begin(options(cluster))).isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.promotableWait).isZero();
     assertThat(world.alphaAcceptsWrites()).isTrue();
@@ -52,7 +54,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
   void doesNotPromoteTargetThatStillReceivesWal() throws InterruptedException {
     world.server("beta").receivesFrom = cluster.node("alpha").replicationAddress();
 
-    assertThat(switchover().begin())
+    assertThat(switchover().begin(options(cluster)))
         .isEqualTo(
             new FailoverResult.Abandoned(
                 "target-lost", "beta still receives WAL from alpha:5432 after it was detached"));
@@ -60,7 +62,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
 
   @Test
   void recordsLosslessSwitchover() throws InterruptedException {
-    assertThat(switchover().begin()).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(switchover().begin(options(cluster))).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.publishedLossless).isTrue();
   }
@@ -70,7 +72,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
   void doesNotRecordLosslessWithAsynchronousRoles() throws InterruptedException {
     cluster.withExemptions("ROLE app");
 
-    assertThat(switchover().begin()).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(switchover().begin(options(cluster))).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.publishedLossless).isFalse();
   }

@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.plan.LivingWorld.options;
 
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +15,7 @@ class SwitchoverTest {
 
   @Test
   void promotesTargetAndRepointsOthers() throws InterruptedException {
-    FailoverResult end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin(options(cluster));
 
     assertThat(end).isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
     assertThat(world.publishedPrimary).isEqualTo("beta");
@@ -26,16 +27,20 @@ class SwitchoverTest {
 
   @Test
   void runsSwitchoverStepsInOrder() throws InterruptedException {
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(switchover(world).begin(options(cluster)))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence(
             "record CUT",
-            "record [QUIESCE, RESTORE, RELEASE]",
-            "cut gamma",
+            "record [RESTORE]",
+            "measure lag of beta",
+            "record [REPOINT]",
+            "attach gamma",
+            "await stream of gamma",
+            "record [QUIESCE, CUT, RELEASE]",
             "quiesce alpha",
             "quiesced alpha",
-            "quiesce alpha",
             "catch up beta",
             "cut beta",
             "fenced: alpha is read-only and no longer acknowledges commits",
@@ -50,7 +55,7 @@ class SwitchoverTest {
   void releasesPrimaryWhenTargetDoesNotCatchUp() throws InterruptedException {
     world.targetStuck = true;
 
-    FailoverResult end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin(options(cluster));
 
     assertThat(end)
         .isInstanceOfSatisfying(
@@ -64,7 +69,7 @@ class SwitchoverTest {
   void abandonsSwitchoverWhenQuiesceFails() throws InterruptedException {
     world.writersRemain = true;
 
-    FailoverResult end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin(options(cluster));
 
     assertThat(end)
         .isEqualTo(new FailoverResult.Abandoned("not-quiesced", "sessions are left on alpha"));
@@ -75,28 +80,29 @@ class SwitchoverTest {
   /** A session that insists came between the two times that all were ended. */
   @Test
   void abandonsSwitchoverWhenClientsKeepWritingAfterQuiesce() throws InterruptedException {
+    cluster.standbyNames("gamma").writes("alpha", 1000);
     world.onCall(
         "quiesce alpha", () -> world.onCall("quiesce alpha", () -> world.writersRemain = true));
 
-    FailoverResult end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin(options(cluster));
 
     assertThat(end)
         .isEqualTo(new FailoverResult.Abandoned("not-quiesced", "sessions are left on alpha"));
     assertRestored(world, "");
-    assertThat(world.log).contains("quiesced alpha").doesNotContain("catch up beta");
+    assertThat(world.log).contains("quiesced alpha").doesNotContain("cut beta");
   }
 
   @Test
   void doesNotPromoteTargetDetachedTooEarly() throws InterruptedException {
     world.onCall("cut beta", () -> world.server("beta").position -= 1_000);
 
-    FailoverResult end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin(options(cluster));
 
     assertThat(end)
         .isEqualTo(
             new FailoverResult.Abandoned(
                 "target-lost",
-                "beta was detached at 0/00000028, but the WAL of alpha ends at 0/00000410"));
+                "beta was detached at 0/00000082, but the WAL of alpha ends at 0/0000046A"));
     assertThat(world.promotions).isEmpty();
     assertThat(world.alphaAcceptsWrites()).isTrue();
   }
@@ -105,7 +111,7 @@ class SwitchoverTest {
   void abandonsSwitchoverWhenClientWritesDuringDetach() throws InterruptedException {
     world.clientKeepsWriting = true;
 
-    assertThat(switchover(world).begin())
+    assertThat(switchover(world).begin(options(cluster)))
         .isEqualTo(new FailoverResult.Abandoned("target-lost", "a client keeps writing on alpha"));
 
     assertRestored(world, "");
@@ -115,7 +121,7 @@ class SwitchoverTest {
   void rejectsTargetOnAnotherTimeline() throws InterruptedException {
     world.onCall("cut beta", () -> world.server("beta").timeline = 2);
 
-    assertThat(switchover(world).begin())
+    assertThat(switchover(world).begin(options(cluster)))
         .isEqualTo(
             new FailoverResult.Abandoned("target-lost", "beta is on timeline 2, and alpha on 1"));
 
@@ -127,7 +133,7 @@ class SwitchoverTest {
   void abandonsSwitchoverWhenTargetDiesBeforeDetach() throws InterruptedException {
     world.onCall("catch up beta", () -> world.server("beta").down = true);
 
-    FailoverResult end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin(options(cluster));
 
     assertThat(end)
         .isInstanceOfSatisfying(
@@ -140,7 +146,7 @@ class SwitchoverTest {
   void doesNotWaitForUnresponsiveTarget() throws InterruptedException {
     world.server("beta").down = true;
 
-    FailoverResult end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin(options(cluster));
 
     assertThat(end)
         .isEqualTo(new FailoverResult.Abandoned("target-lost", "beta refuses connections"));
@@ -151,7 +157,9 @@ class SwitchoverTest {
   /** A primary that nobody writes to still writes WAL of its own. */
   @Test
   void readsFinalWalPositionAfterDetachingOtherStandbys() throws InterruptedException {
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Completed.class);
+    cluster.standbyNames("gamma").writes("alpha", 1000);
+    assertThat(switchover(world).begin(options(cluster)))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence("cut gamma", "quiesce alpha", "catch up beta", "cut beta");
@@ -160,10 +168,12 @@ class SwitchoverTest {
   /** Its replay waits for a report, say, and its receiver goes on until that has ended. */
   @Test
   void endsWalSendersSoNoStandbyOvertakesTarget() throws InterruptedException {
+    cluster.streamsDelayed("gamma", 1000);
     world.server("gamma").receivesFrom = cluster.node("alpha").replicationAddress();
     world.writesBackgroundWal = true;
 
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(switchover(world).begin(options(cluster)))
+        .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.server("gamma").position).isLessThanOrEqualTo(world.forkPosition);
     assertThat(world.log).containsSubsequence("end senders of alpha", "quiesce alpha", "cut beta");
@@ -173,7 +183,7 @@ class SwitchoverTest {
   void releasesPrimaryWhenTargetDiesDuringDetach() throws InterruptedException {
     world.onCall("cut beta", () -> world.server("beta").down = true);
 
-    FailoverResult end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin(options(cluster));
 
     assertThat(end).isInstanceOf(FailoverResult.Suspended.class);
     assertThat(world.alphaAcceptsWrites()).isTrue();
@@ -188,7 +198,7 @@ class SwitchoverTest {
     world.onCall("catch up beta", () -> world.server("alpha").down = true);
     world.targetStuck = true;
 
-    FailoverResult end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin(options(cluster));
 
     assertThat(end).isInstanceOf(FailoverResult.Suspended.class);
     assertThat(world.state).isEqualTo("RUNNING");
@@ -201,7 +211,8 @@ class SwitchoverTest {
   void changesNoServerWithoutLeadership() throws InterruptedException {
     world.leading = false;
 
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Suspended.class);
+    assertThat(switchover(world).begin(options(cluster)))
+        .isInstanceOf(FailoverResult.Suspended.class);
 
     assertRestored(world, "");
   }
@@ -214,7 +225,8 @@ class SwitchoverTest {
       for (int second = 0; second <= callCount; second++) {
         String description = "died before calls %d and %d".formatted(first, second);
         LivingWorld interruptedWorld = new LivingWorld(cluster);
-        runUntilCrash(interruptedWorld, first, switchover(interruptedWorld)::begin);
+        runUntilCrash(
+            interruptedWorld, first, () -> switchover(interruptedWorld).begin(options(cluster)));
         if (second > 0) {
           Switchover next = switchover(interruptedWorld);
           FailoverProgress left = interruptedWorld.progress(claim());
@@ -232,7 +244,8 @@ class SwitchoverTest {
     int callCount = countSwitchoverCalls();
     for (int outageCall = 1; outageCall <= callCount; outageCall++) {
       LivingWorld interruptedWorld = new LivingWorld(cluster);
-      runUntilCrash(interruptedWorld, outageCall, switchover(interruptedWorld)::begin);
+      runUntilCrash(
+          interruptedWorld, outageCall, () -> switchover(interruptedWorld).begin(options(cluster)));
       interruptedWorld.databaseDown = true;
       int promotionsBefore = interruptedWorld.promotions.size();
       boolean writable = interruptedWorld.alphaAcceptsWrites();
@@ -255,7 +268,8 @@ class SwitchoverTest {
   void releasesQuiescedPrimaryWhenControlDatabaseIsDown() throws InterruptedException {
     world.onCall("record [PROMOTE, REPOINT, PROVE]", () -> world.databaseDown = true);
 
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Suspended.class);
+    assertThat(switchover(world).begin(options(cluster)))
+        .isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.state).isEqualTo("RUNNING");
     assertRestored(world, "");
@@ -267,7 +281,7 @@ class SwitchoverTest {
   /** As where both stand in one region. */
   @Test
   void releasesPrimaryWithoutWaitingForTarget() throws InterruptedException {
-    for (String next : List.of("quiesce alpha", "cut gamma", "catch up beta", "cut beta")) {
+    for (String next : List.of("attach gamma", "quiesce alpha", "catch up beta", "cut beta")) {
       LivingWorld isolatedWorld = new LivingWorld(cluster);
       isolatedWorld.onCall(
           next,
@@ -276,7 +290,7 @@ class SwitchoverTest {
             isolatedWorld.server("beta").unresponsive = true;
           });
 
-      assertThat(switchover(isolatedWorld).begin())
+      assertThat(switchover(isolatedWorld).begin(options(cluster)))
           .as(next)
           .isInstanceOf(FailoverResult.Suspended.class);
 
@@ -298,7 +312,8 @@ class SwitchoverTest {
           world.server("beta").unresponsive = true;
         });
 
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Suspended.class);
+    assertThat(switchover(world).begin(options(cluster)))
+        .isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.alphaAcceptsWrites()).isFalse();
   }
@@ -309,7 +324,8 @@ class SwitchoverTest {
     world.targetStuck = true;
     world.onCall("catch up beta", () -> world.databaseDown = true);
 
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Suspended.class);
+    assertThat(switchover(world).begin(options(cluster)))
+        .isInstanceOf(FailoverResult.Suspended.class);
 
     assertRestored(world, "");
     assertThat(world.log).containsOnlyOnce("catch up beta");
@@ -329,7 +345,8 @@ class SwitchoverTest {
         new Failover(claim(), world, world, world, world, world, time, StepTimeouts.DEFAULT);
 
     FailoverResult end =
-        new Switchover(claim(), cluster.node("beta"), world, world, failover, time).begin();
+        new Switchover(claim(), cluster.node("beta"), world, world, failover, time)
+            .begin(options(cluster));
 
     assertThat(end).isInstanceOf(FailoverResult.Suspended.class);
     assertRestored(world, "");
@@ -345,7 +362,8 @@ class SwitchoverTest {
     Failover failover =
         new Failover(claim(), world, world, world, world, world, time, StepTimeouts.DEFAULT);
 
-    new Switchover(claim(), cluster.node("beta"), world, world, failover, time).begin();
+    new Switchover(claim(), cluster.node("beta"), world, world, failover, time)
+        .begin(options(cluster));
 
     assertRestored(world, "");
     assertThat(world.log).containsOnlyOnce("catch up beta");
@@ -356,7 +374,8 @@ class SwitchoverTest {
   void doesNotRollBackAfterLosingLeadership() throws InterruptedException {
     world.onCall("record [PROMOTE, REPOINT, PROVE]", () -> world.leading = false);
 
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Suspended.class);
+    assertThat(switchover(world).begin(options(cluster)))
+        .isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.alphaAcceptsWrites()).isFalse();
     assertThat(world.log).doesNotContain("restore beta", "release alpha");
@@ -367,7 +386,7 @@ class SwitchoverTest {
   void rejectsTargetThatWouldStayInRecovery() throws InterruptedException {
     world.server("beta").replayBlocker = "its restore_command is running";
 
-    FailoverResult end = switchover(world).begin();
+    FailoverResult end = switchover(world).begin(options(cluster));
 
     assertThat(end)
         .isInstanceOfSatisfying(
@@ -381,7 +400,8 @@ class SwitchoverTest {
     world.server("beta").replayBlocker = "its restore_command is running";
     world.brieflyBlocked = true;
 
-    assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(switchover(world).begin(options(cluster)))
+        .isInstanceOf(FailoverResult.Completed.class);
   }
 
   @FunctionalInterface
@@ -426,7 +446,8 @@ class SwitchoverTest {
 
   private int countSwitchoverCalls() throws InterruptedException {
     LivingWorld referenceWorld = new LivingWorld(cluster);
-    assertThat(switchover(referenceWorld).begin()).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(switchover(referenceWorld).begin(options(cluster)))
+        .isInstanceOf(FailoverResult.Completed.class);
     return referenceWorld.callCount;
   }
 

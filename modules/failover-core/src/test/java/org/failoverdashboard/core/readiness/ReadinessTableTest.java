@@ -498,6 +498,15 @@ class ReadinessTableTest {
         new Case(
             it -> it.addFact("beta", Kind.CERTIFICATE, "2027-01-01", "", ""),
             "certificate-ends beta"),
+        new Case(
+            it -> it.addFact("beta", Kind.CERTIFICATE, "2020-01-01", "", "expired"),
+            "certificate-ends beta"),
+        new Case(
+            it ->
+                it.addFact("beta", Kind.CERTIFICATE, "2020-01-01", "", "expired")
+                    .addFact("gamma", Kind.CHECKS_CERTIFICATE, "", "", ""),
+            "certificate-expired",
+            "certificate-ends beta"),
         new Case(Answers::withoutRejoinCommand, "no-rejoin-command"),
         new Case(it -> it.addFact("beta", Kind.PGPOOL, "the role pgpool", "", ""), "pgpool"),
         new Case(

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
@@ -201,9 +202,10 @@ class FailoverRunTest {
     requestSwitchover();
     List<Boolean> offerResults = new ArrayList<>();
     fixture.servers.onCall =
-        call ->
-            offerResults.add(
-                supervisor.resume(Objects.requireNonNull(fixture.repository.lastClaim)));
+        _ ->
+            Optional.ofNullable(fixture.repository.lastClaim)
+                .map(supervisor::resume)
+                .ifPresent(offerResults::add);
 
     supervisor.evaluate();
 
@@ -242,16 +244,16 @@ class FailoverRunTest {
     DomainEvent writableEvent = firstEvent("incident.writable");
     assertThat(writableEvent.payload().get("rto_ms"))
         .asInstanceOf(InstanceOfAssertFactories.DOUBLE)
-        .isCloseTo(210.0, within(0.5));
+        .isCloseTo(110.0, within(0.5));
     assertThat(writableEvent.payload().get("elapsed_ms"))
         .asInstanceOf(InstanceOfAssertFactories.DOUBLE)
-        .isCloseTo(230.0, within(0.5));
+        .isCloseTo(150.0, within(0.5));
   }
 
   @Test
   void suspendedSwitchoverIsRecordedAndResumable() throws InterruptedException {
     requestSwitchover();
-    fixture.repository.failingCalls.add("intend [QUIESCE, RESTORE, RELEASE]");
+    fixture.repository.failingCalls.add("intend [QUIESCE, CUT, RELEASE]");
 
     supervisor.evaluate();
 

@@ -191,6 +191,7 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   @Override
   public void confirmFollow(Cluster cluster, Node standby, long token) throws FailoverLogException {
     recordCall("confirm " + standby.name(), token);
+    missedReplacementNodes.remove(standby.id());
   }
 
   @Override

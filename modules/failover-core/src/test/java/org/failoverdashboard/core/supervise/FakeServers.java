@@ -111,6 +111,26 @@ public final class FakeServers implements NodeOperations {
   }
 
   @Override
+  public WalStatus walStatus(Node node) throws NodeOperationException {
+    recordCall("read WAL of", node);
+    return new WalStatus(new Lsn(1000));
+  }
+
+  @Override
+  public boolean attach(Node standby, String upstream, Node source) throws NodeOperationException {
+    recordCall("attach", standby);
+    return true;
+  }
+
+  @Override
+  public boolean awaitStream(
+      Node standby, Node source, Lsn position, boolean endConflicts, Duration timeout)
+      throws NodeOperationException {
+    recordCall("await stream of", standby);
+    return true;
+  }
+
+  @Override
   public void release(Node primary, long term) throws NodeOperationException {
     recordCall("release", primary);
   }

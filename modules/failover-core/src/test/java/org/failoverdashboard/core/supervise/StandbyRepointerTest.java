@@ -174,7 +174,8 @@ class StandbyRepointerTest {
     assertThat(fixture.servers.log).containsExactly("follow gamma");
     assertThat(fixture.eventTypes()).containsExactly("node.follows_again");
     assertThat(fixture.events.getFirst().reason())
-        .isEqualTo("gamma was unavailable when alpha was replaced, and was repointed to beta");
+        .isEqualTo(
+            "gamma still streamed from alpha after a failover or switchover, and was repointed to beta");
   }
 
   @Test
@@ -220,10 +221,10 @@ class StandbyRepointerTest {
     assertThat(reconcile()).isFalse();
     assertThat(fixture.repository.log).containsExactly("confirm gamma");
     reconcile();
+    assertThat(fixture.repository.queriedNodes).containsOnlyOnce(gamma);
     fixture.testCluster = cascadingCluster();
     reconcileAfterDelay();
 
-    assertThat(fixture.repository.queriedNodes).containsOnlyOnce(gamma);
     assertThat(fixture.servers.log).isEmpty();
     assertThat(fixture.events).isEmpty();
   }

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param newPrimary null until published
  * @param steps sorted by their latest intent
  * @param approval null if none is required
+ * @param expectedOutageMs the predicted write outage of a switchover; otherwise null
+ * @param outageMs the measured write outage; null until it has ended
  */
 public record Operation(
     UUID id,
@@ -40,7 +42,9 @@ public record Operation(
     @Nullable Long term,
     @Nullable String newPrimary,
     List<Step> steps,
-    @Nullable Approval approval) {
+    @Nullable Approval approval,
+    @Nullable Long expectedOutageMs,
+    @Nullable Long outageMs) {
 
   public enum Kind {
     SWITCHOVER,

@@ -44,6 +44,7 @@ public interface RegionMoveService {
    * @param writesWait a clause on why commits would stall, or null
    * @param lost whether the primary is down and is failed over once the region opens
    * @param loss the expected data loss; null if blocked
+   * @param expectedOutageMs the write outage that the switchover plan predicts, or null
    */
   record ClusterMovePreview(
       String cluster,
@@ -54,7 +55,8 @@ public interface RegionMoveService {
       int standbysLeft,
       @Nullable String writesWait,
       boolean lost,
-      @Nullable DataLoss loss) {}
+      @Nullable DataLoss loss,
+      @Nullable Long expectedOutageMs) {}
 
   /**
    * Previews a move from this instance's observations.

@@ -125,20 +125,29 @@ final class OverlappingFaultScenariosTest {
   @Test
   void keepsNewPrimaryThatWasLastProbedAsStandbyOfFormerPrimary() {
     ClusterSpec spec = ClusterSpec.of("orders", 2, ASYNCHRONOUS, Stage.policy(1, 0));
-    try (Stage stage = Stage.create(spec, 1)) {
-      // The probe that follows the promotion must take longer than the end of the switchover.
-      stage.simulationRun.network().delay(stage.leader().host(), "orders-2", Duration.ofMillis(5));
-      stage.simulationRun.switchOver(stage.spec, "orders-2");
-      stage.runUntil(
-          "the switchover completes", () -> stage.simulationRun.tally().switchovers() == 1);
-      assertThat(observed(stage, 1).acceptsWrites()).as("outdated probe of orders-1").isTrue();
-      assertThat(observed(stage, 2).lastKnown().orElseThrow().receiver().streaming()).isTrue();
+    boolean occurred = false;
+    for (int delayMillis = 0; delayMillis < 1_000 && !occurred; delayMillis += 25) {
+      try (Stage stage = Stage.create(spec, 1)) {
+        stage.runMillis(delayMillis);
+        // The probe that follows the promotion must take longer than the end of the switchover.
+        stage
+            .simulationRun
+            .network()
+            .delay(stage.leader().host(), "orders-2", Duration.ofMillis(5));
+        stage.simulationRun.switchOver(stage.spec, "orders-2");
+        stage.runUntil(
+            "the switchover completes", () -> stage.simulationRun.tally().switchovers() == 1);
+        occurred =
+            observed(stage, 1).acceptsWrites()
+                && observed(stage, 2).lastKnown().orElseThrow().receiver() != null;
 
-      stage.run(20);
-      assertThat(stage.countEvents("cluster.primary_adopted")).isZero();
-      assertThat(stage.term()).isEqualTo(2);
-      assertHealthy(stage, "orders-2");
+        stage.run(20);
+        assertThat(stage.countEvents("cluster.primary_adopted")).isZero();
+        assertThat(stage.term()).isEqualTo(2);
+        assertHealthy(stage, "orders-2");
+      }
     }
+    assertThat(occurred).as("both probes were outdated").isTrue();
   }
 
   /** The copy holds all WAL that probes saw on the primary. Only the standby shows the gap. */

@@ -2,6 +2,7 @@ package org.failoverdashboard.core.supervise.incidents;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.GuardVeto;
@@ -24,6 +25,8 @@ public final class DecisionPayload {
     payload.put(
         "candidates",
         decision.candidates().stream().map(DecisionPayload::candidatePayload).toList());
+    Optional.ofNullable(decision.expectedOutageMs())
+        .ifPresent(millis -> payload.put("expected_outage_ms", millis));
     DataLoss loss = decision.loss();
     if (loss != null) {
       payload.put("loss_bytes", loss.bytes());

@@ -352,6 +352,15 @@ public final class OpenIncident {
     }
 
     @Override
+    public void preparationFailed(Node primary, String reason) {
+      incident.phase(
+          IncidentPhase.RESTORED,
+          instanceActor,
+          "the switchover ended before it stopped writes on " + primary.name() + ": " + reason,
+          Map.of("node", primary.name(), "outage_ms", 0.0));
+    }
+
+    @Override
     public void awaitingStandby(Node node) {
       incident.phase(
           IncidentPhase.AWAITING_STANDBY,

@@ -1,7 +1,7 @@
 package org.failoverdashboard.core.supervise.operations;
 
 import java.time.Duration;
-import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.failoverdashboard.common.text.UnitFormat;
@@ -21,12 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Stops the primary of a switchover through the rejoin command, so that it needs no rewind. A
  * rewind would copy all retained WAL again.
  */
-record CleanShutdown(
-    SupervisorContext context,
-    RejoinAction action,
-    RejoinAction.Request request,
-    boolean avoidsCopy)
-    implements PrimaryShutdown {
+final class CleanShutdown implements PrimaryShutdown {
   /** The supervisor waits for it, so it must be short. The checkpoint continues afterwards. */
   private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -39,15 +34,41 @@ record CleanShutdown(
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(6);
 
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(400);
+
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
+  private static final Duration PREPARATION_TIMEOUT = Duration.ofSeconds(15);
+
+  private final SupervisorContext context;
+  private final RejoinAction action;
+  private final RejoinAction.Request request;
+  private final boolean avoidsCopy;
+  private final boolean mayRunUnprepared;
+  private final AtomicReference<RejoinAction.@Nullable Result> result = new AtomicReference<>();
+  private RejoinAction.@Nullable PreparedStop prepared;
+  private long preparationDeadline;
+
+  private CleanShutdown(
+      SupervisorContext context,
+      RejoinAction action,
+      RejoinAction.Request request,
+      boolean avoidsCopy,
+      boolean distant) {
+    this.context = context;
+    this.action = action;
+    this.request = request;
+    this.avoidsCopy = avoidsCopy;
+    // On long links, the logins of an unprepared command would add seconds to the outage.
+    this.mayRunUnprepared = avoidsCopy || !distant;
+  }
+
   /** Decides whether the primary can be stopped. Call it while the primary still accepts writes. */
-  static PrimaryShutdown prepare(
+  static PrimaryShutdown create(
       SupervisorContext context,
       ClusterObservations observations,
       Node target,
-      Readiness readiness) {
+      Readiness readiness,
+      boolean distant) {
     NodeObservations primary = observations.primary().orElseThrow();
     RejoinAction action = context.rejoin().filter(it -> it.canStop(primary.node())).orElse(null);
     if (action == null || readiness.hostScriptFails(primary.node())) {
@@ -68,7 +89,46 @@ record CleanShutdown(
             StandbyNameResolver.of(primary, observations),
             null,
             false),
-        readiness.rewindMayFail(target));
+        readiness.rewindMayFail(target),
+        distant);
+  }
+
+  @Override
+  public void prepare() {
+    preparationDeadline = context.nanoTime() + PREPARATION_TIMEOUT.toNanos();
+    prepared = action.prepareStop(request, result::set).orElse(null);
+  }
+
+  @Override
+  public boolean isPreparing() {
+    return prepared != null
+        && !prepared.isReady()
+        && result.get() == null
+        && context.nanoTime() - preparationDeadline < 0;
+  }
+
+  @Override
+  public boolean isPlanned() {
+    return cannotPrepare()
+        ? mayRunUnprepared
+        : prepared != null && prepared.isReady() && result.get() == null;
+  }
+
+  private boolean cannotPrepare() {
+    RejoinAction.Result ended = result.get();
+    return prepared == null || (ended != null && ended.outdated());
+  }
+
+  @Override
+  public boolean avoidsCopy() {
+    return avoidsCopy;
+  }
+
+  @Override
+  public void cancel() {
+    if (prepared != null) {
+      prepared.cancel();
+    }
   }
 
   /**
@@ -78,10 +138,20 @@ record CleanShutdown(
    */
   @Override
   public void run() throws NodeOperationException, InterruptedException {
-    AtomicReference<RejoinAction.@Nullable Result> result = new AtomicReference<>();
     long startNanos = context.time().nanoTime();
-    action.stopForSwitchover(request, result::set);
-    while (targetStillStreams()) {
+    if (cannotPrepare()) {
+      if (!mayRunUnprepared) {
+        return;
+      }
+      result.set(null);
+      action.stopForSwitchover(request, result::set);
+    } else if (isPlanned()) {
+      Objects.requireNonNull(prepared).stop();
+    } else {
+      RejoinAction.Result ended = result.get();
+      throw stopFailure(ended == null ? "the host script did not respond in time" : ended.cause());
+    }
+    while (!context.servers().awaitStreamEnd(request.primary())) {
       RejoinAction.Result stopResult = result.get();
       if (stopResult != null) {
         throw stopFailure(stopResult.cause());
@@ -99,14 +169,6 @@ record CleanShutdown(
       return SHORT_TIMEOUT;
     }
     return currentState(request.node()).isPresent() ? COMMAND_START_TIMEOUT : SHUTDOWN_TIMEOUT;
-  }
-
-  private boolean targetStillStreams() throws InterruptedException {
-    context.monitors().probeNow(request.cluster().id(), List.of(request.primary()), PROBE_TIMEOUT);
-    return currentState(request.primary())
-        .map(ServerState::receiver)
-        .filter(ServerState.Receiver::streaming)
-        .isPresent();
   }
 
   private Optional<ServerState> currentState(Node node) {

@@ -1,34 +1,47 @@
 package org.failoverdashboard.core.supervise.operations;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.DecisionFacts;
+import org.failoverdashboard.core.domain.SwitchoverForecast;
+import org.failoverdashboard.core.domain.SwitchoverPlan;
 import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.PrimaryShutdown;
 import org.failoverdashboard.core.plan.SlotHandover;
+import org.failoverdashboard.core.plan.SwitchoverOptions;
 import org.failoverdashboard.core.slots.LogicalSlotRules;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.SupervisedCluster;
 import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /** Holds one cluster's pending operation, executes switchovers and records refusals. */
 public final class OperationRunner {
+  /** From this round trip on, logins and transfers lengthen a switchover noticeably. */
+  private static final Duration DISTANT_ROUND_TRIP = Duration.ofMillis(20);
+
+  private static final int ROUND_TRIP_SAMPLES = 3;
+  static final Duration MISSED_PROBE_GRACE = Duration.ofSeconds(6);
+
   private final SupervisorContext supervisorContext;
   private final SnapshotFactory snapshotFactory;
   private final SupervisedCluster supervisedCluster;
@@ -84,6 +97,9 @@ public final class OperationRunner {
   /** Checks readiness before writes are stopped, then executes the switchover. */
   public void switchOver(PendingOperation operation, ClusterObserved observed)
       throws InterruptedException {
+    if (missedOnlyAProbe(observed.observations())) {
+      return; // The operation stays pending.
+    }
     Readiness readiness = preflightChecks.checkNow(observed);
     long token = supervisorContext.leadership().token();
     DecisionSnapshot snapshot = snapshotFactory.snapshot(observed);
@@ -98,8 +114,11 @@ public final class OperationRunner {
     }
     Cluster cluster = observed.observations().cluster();
     Node target = cluster.node(Objects.requireNonNull(decision.subject())).orElseThrow();
+    SwitchoverPlan plan = SwitchoverPlan.of(snapshot.observations(), target);
+    boolean distant = isDistant(cluster.node(preFailoverTopology.oldPrimary()).orElseThrow(), plan);
     PrimaryShutdown shutdown =
-        CleanShutdown.prepare(supervisorContext, observed.observations(), target, readiness);
+        CleanShutdown.create(
+            supervisorContext, observed.observations(), target, readiness, distant);
     SlotHandover slots;
     try {
       slots =
@@ -112,25 +131,23 @@ public final class OperationRunner {
           operation, toRefusal(LogicalSlotRules.SLOT_LOSS_RULE, decision, error.reason()), token);
       return;
     }
-    Runnable resumePoolers = () -> supervisorContext.poolers().resume(operation.cluster());
+    SwitchoverEnvironment environment =
+        new SwitchoverEnvironment(
+            supervisorContext,
+            cluster,
+            target,
+            reason -> refuse(operation, toRefusal(decision, reason), token));
+    Duration followerRoundTrip =
+        new SwitchoverForecast(snapshot.observations(), plan).followerRoundTrip();
+    SwitchoverOptions options =
+        new SwitchoverOptions(
+            plan,
+            operation.lifts(),
+            distant && followerRoundTrip.compareTo(DISTANT_ROUND_TRIP) >= 0,
+            slots,
+            shutdown,
+            environment);
     try (slots) {
-      if (supervisorContext.poolers().pause(cluster, decision.subject())) {
-        // Draining can take seconds, in which the cluster may have changed.
-        snapshot = snapshotFactory.snapshot(supervisedCluster.observed().orElse(observed));
-        decision =
-            SwitchoverRules.decide(snapshot, decision.subject(), readiness, operation.lifts())
-                        .outcome()
-                    == DecisionOutcome.SWITCH_OVER
-                ? decision
-                : toRefusal(
-                    decision, "the cluster changed while its poolers were draining; try again");
-        preFailoverTopology = DecisionFacts.electorate(snapshot).orElse(preFailoverTopology);
-        if (decision.outcome() == DecisionOutcome.REFUSE) {
-          refuse(operation, decision, token);
-          return;
-        }
-      }
-
       UUID incidentId = supervisorContext.emitter().newId();
       FailoverClaim claim =
           supervisorContext
@@ -140,21 +157,49 @@ public final class OperationRunner {
       supervisedCluster.switchOver(
           claim,
           supervisedCluster.openRequestedIncident(operation, decision, claim),
-          switchover -> switchover.begin(slots, shutdown, resumePoolers));
+          switchover -> switchover.begin(options));
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("start a switchover", error);
       // The operation stays pending, and is retried until it expires.
-    } catch (NodeOperationException pauseFailure) {
-      resumePoolers.run();
-      refuse(operation, toRefusal(decision, pauseFailure.reason()), token);
     } finally {
-      resumePoolers.run();
+      environment.resumeClients();
     }
+  }
+
+  /** On a link that loses packets, a probe can time out while the standbys keep receiving WAL. */
+  private boolean missedOnlyAProbe(ClusterObservations cluster) {
+    return cluster
+        .primary()
+        .filter(
+            it -> it.failure().filter(failed -> failed.kind() == FailureKind.TIMED_OUT).isPresent())
+        .stream()
+        .flatMapToLong(it -> it.unusableSince().stream())
+        .anyMatch(since ->
+            supervisorContext.nanoTime() - since < MISSED_PROBE_GRACE.toNanos()
+                && cluster.others().stream().anyMatch(it -> it.receivedMessageSince(since)));
+  }
+
+  private boolean isDistant(Node primary, SwitchoverPlan plan) throws InterruptedException {
+    List<Node> nodes =
+        Stream.concat(Stream.of(primary, plan.target()), plan.followers().stream()).toList();
+    return supervisorContext.together().begin(nodes, this::isDistant).await().containsValue(true);
+  }
+
+  /** A single slow response may come from a busy host. */
+  private boolean isDistant(Node node) throws NodeOperationException {
+    for (int sample = 0; sample < ROUND_TRIP_SAMPLES; sample++) {
+      long startNanos = supervisorContext.nanoTime();
+      supervisorContext.servers().walStatus(node);
+      if (supervisorContext.nanoTime() - startNanos < DISTANT_ROUND_TRIP.toNanos()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Turns an accepted switchover into a refusal because of its poolers. */
   static Decision toRefusal(Decision acceptedDecision, String reason) {
-    return toRefusal("pooler-not-paused", acceptedDecision, reason);
+    return toRefusal(SwitchoverRules.POOLER_RULE, acceptedDecision, reason);
   }
 
   private static Decision toRefusal(String rule, Decision acceptedDecision, String reason) {

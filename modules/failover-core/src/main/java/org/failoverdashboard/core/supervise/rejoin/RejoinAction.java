@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.supervise.rejoin;
 
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -98,7 +99,37 @@ public interface RejoinAction {
     onCompletion.accept(new Result(false, "the rejoin command cannot stop a server"));
   }
 
-  /** Whether the command of {@link #stopForSwitchover} is still running. */
+  /**
+   * A script on the primary's host that waits for the request to stop the server. No method blocks.
+   */
+  interface PreparedStop {
+    /** Whether the script has passed its checks. */
+    boolean isReady();
+
+    /** Continues like {@link RejoinAction#stopForSwitchover}. */
+    void stop();
+
+    /** Ends the script, which starts the server again if it has stopped it. */
+    void cancel();
+  }
+
+  /**
+   * Starts the script in advance. Empty for a user's command, which might stop the primary at once.
+   */
+  default Optional<PreparedStop> prepareStop(Request request, Consumer<Result> onCompletion) {
+    return Optional.empty();
+  }
+
+  /**
+   * Logs in to the source from the standby's host, with its {@code primary_conninfo}. Empty unless
+   * that was tried and failed.
+   */
+  default Optional<String> streamingLoginError(Node standby, Node source)
+      throws InterruptedException {
+    return Optional.empty();
+  }
+
+  /** Whether a command to stop this node is still running. */
   default boolean isStopping(NodeId node) {
     return false;
   }

@@ -76,7 +76,7 @@ public final class CommandRunner {
       List<String> arguments, Duration timeout, BooleanSupplier shouldContinue, Time time)
       throws InterruptedException {
     return new CommandRunner(time, _ -> {}, KILL_GRACE_PERIOD)
-        .execute(arguments, timeout, shouldContinue);
+        .execute(arguments, CommandInput.NONE, timeout, shouldContinue);
   }
 
   /** Runs a long command, and passes all its output to the listener as it arrives. */
@@ -84,20 +84,22 @@ public final class CommandRunner {
       List<String> arguments,
       Duration timeout,
       BooleanSupplier shouldContinue,
+      CommandInput input,
       Consumer<byte[]> outputListener,
       Time time)
       throws InterruptedException {
     return new CommandRunner(time, outputListener, CLEANUP_TIME)
-        .execute(arguments, timeout, shouldContinue);
+        .execute(arguments, input, timeout, shouldContinue);
   }
 
-  private Result execute(List<String> arguments, Duration timeout, BooleanSupplier shouldContinue)
+  private Result execute(
+      List<String> arguments, CommandInput input, Duration timeout, BooleanSupplier shouldContinue)
       throws InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(arguments).redirectErrorStream(true);
     builder.environment().keySet().removeIf(CommandRunner::isPrivateVariable);
     try {
       return shouldContinue.getAsBoolean()
-          ? awaitExit(builder.start(), timeout, shouldContinue)
+          ? awaitExit(builder.start(), input, timeout, shouldContinue)
           : buildResult(null, CANCELED);
     } catch (IOException e) {
       return buildResult(null, "could not be run: " + e.getMessage());
@@ -110,10 +112,11 @@ public final class CommandRunner {
         && !variable.equals("FAILOVER_REJOIN_CONF");
   }
 
-  private Result awaitExit(Process process, Duration timeout, BooleanSupplier shouldContinue)
+  private Result awaitExit(
+      Process process, CommandInput input, Duration timeout, BooleanSupplier shouldContinue)
       throws IOException, InterruptedException {
     try {
-      process.getOutputStream().close();
+      input.connect(process.getOutputStream());
       while (!process.waitFor(POLL_INTERVAL)) {
         readOutput(process.getInputStream());
         if (!shouldContinue.getAsBoolean()) {

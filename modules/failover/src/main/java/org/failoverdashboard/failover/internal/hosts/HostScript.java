@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.failoverdashboard.failover.api.HostAccess;
+import org.failoverdashboard.failover.internal.commands.CommandInput;
 import org.failoverdashboard.failover.internal.commands.CommandRunner;
 import org.failoverdashboard.regions.api.inventory.Node;
 
@@ -27,6 +28,18 @@ public interface HostScript {
       List<String> action,
       Duration timeout,
       BooleanSupplier shouldContinue,
+      CommandInput input,
       Consumer<byte[]> output)
       throws InterruptedException;
+
+  /** Runs an action that reads no input. */
+  default CommandRunner.Result run(
+      Node node,
+      List<String> action,
+      Duration timeout,
+      BooleanSupplier shouldContinue,
+      Consumer<byte[]> output)
+      throws InterruptedException {
+    return run(node, action, timeout, shouldContinue, CommandInput.NONE, output);
+  }
 }

@@ -15,6 +15,7 @@ import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.HostAccess;
+import org.failoverdashboard.failover.internal.commands.CommandInput;
 import org.failoverdashboard.failover.internal.commands.CommandRunner;
 import org.failoverdashboard.regions.api.inventory.Node;
 
@@ -56,6 +57,7 @@ public record SshHostScript(HostAccessStore store, Time time) implements HostScr
       List<String> action,
       Duration timeout,
       BooleanSupplier shouldContinue,
+      CommandInput input,
       Consumer<byte[]> output)
       throws InterruptedException {
     HostAccess access = access(node).orElse(null);
@@ -82,7 +84,7 @@ public record SshHostScript(HostAccessStore store, Time time) implements HostScr
               node.address().host(),
               Integer.toString(node.address().port())));
       command.addAll(action);
-      return CommandRunner.stream(command, timeout, shouldContinue, output, time);
+      return CommandRunner.stream(command, timeout, shouldContinue, input, output, time);
     } catch (IOException | MissingSecretException failure) {
       return launchFailure(String.valueOf(failure.getMessage()));
     }

@@ -174,7 +174,8 @@ public record DefaultRegionMoveService(
                     snapshotFactory.snapshot(observed), next.id(), remainingNodes))
             .orElse(null),
         primaryLost,
-        target.isPresent() ? decision.loss() : null);
+        target.isPresent() ? decision.loss() : null,
+        target.isPresent() ? decision.expectedOutageMs() : null);
   }
 
   /** A cluster that forbids drills fails back by a plain switchover. */

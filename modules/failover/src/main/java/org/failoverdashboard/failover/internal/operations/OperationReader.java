@@ -28,13 +28,14 @@ public final class OperationReader {
              coalesce(aim.name, successor.name) as target, heir.name as new_primary,
              coalesce(failover.ended_at, operation.ended_at,
                       case when lost then %1$s end) as ended_at,
-             coalesce(failover.rule, operation.rule) as rule,
+             coalesce(operation.rule, failover.rule) as rule,
              case when failover.state = 'ABANDONED' then failover.reason
                   when lost then 'it was handed to Patroni or CloudNativePG, and the instance that waited for the'
                     || ' response has stopped; check which node is the primary'
                   else coalesce(operation.outcome, failover.reason) end as outcome,
              coalesce(failover.incident_id, operation.incident_id) as incident_id, failover.term,
-             case when failover.id is not null then failover.state
+             case when failover.state = 'ABANDONED' and operation.ended_as = 'REFUSED' then 'REFUSED'
+                  when failover.id is not null then failover.state
                   when operation.ended_as is not null then operation.ended_as
                   when lost then 'ABANDONED'
                   when handed_over then 'RUNNING'
@@ -79,9 +80,19 @@ public final class OperationReader {
       where failover_id = ?
         and (failover.target is null or started.at is not null
              or step not in ('CUT', 'RESTORE', 'RELEASE')
-             or step = 'CUT' and failover.new_primary is not null)
+             or step = 'CUT' and failover.new_primary = node.id)
       order by started_at, step, node.name
       """;
+
+  private static final String OUTAGE_SQL =
+      """
+      select round(min((payload ->> 'expected_outage_ms')::numeric))::bigint,
+             round(min(coalesce(payload ->> 'rto_ms', payload ->> 'outage_ms')::numeric))::bigint
+      from event
+      where incident = ? and type in ('incident.ordered', 'incident.writable', 'incident.restored')
+      """;
+
+  private record Outage(@Nullable Long expectedMs, @Nullable Long measuredMs) {}
 
   private final AuditedDatabase database;
 
@@ -122,7 +133,11 @@ public final class OperationReader {
         Sql.list(
             connection,
             sql,
-            row -> readOperation(row, loadSteps(connection, row.getObject("id", UUID.class))),
+            row ->
+                readOperation(
+                    row,
+                    loadSteps(connection, row.getObject("id", UUID.class)),
+                    loadOutage(connection, row.getObject("incident_id", UUID.class))),
             parameters));
   }
 
@@ -140,7 +155,18 @@ public final class OperationReader {
         id);
   }
 
-  private static Operation readOperation(ResultSet row, List<Operation.Step> steps)
+  private static Outage loadOutage(Connection connection, @Nullable UUID incident)
+      throws SQLException {
+    return incident == null
+        ? new Outage(null, null)
+        : Sql.one(
+            connection,
+            OUTAGE_SQL,
+            row -> new Outage(row.getObject(1, Long.class), row.getObject(2, Long.class)),
+            incident);
+  }
+
+  private static Operation readOperation(ResultSet row, List<Operation.Step> steps, Outage outage)
       throws SQLException {
     return new Operation(
         row.getObject("id", UUID.class),
@@ -160,7 +186,9 @@ public final class OperationReader {
         row.getObject("term", Long.class),
         row.getString("new_primary"),
         steps,
-        readApproval(row));
+        readApproval(row),
+        outage.expectedMs(),
+        outage.measuredMs());
   }
 
   private static Operation.@Nullable Approval readApproval(ResultSet row) throws SQLException {

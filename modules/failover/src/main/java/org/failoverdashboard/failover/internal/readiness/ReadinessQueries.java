@@ -388,6 +388,9 @@ final class ReadinessQueries {
     for (Fact upstreamFact : upstreamFacts) {
       try {
         ConnectionString conninfo = ConnectionString.parse(upstreamFact.value());
+        if (conninfo.checksCertificate()) {
+          facts.add(new Fact(Kind.CHECKS_CERTIFICATE, "", "", ""));
+        }
         if (conninfo.checksHost()) {
           facts.add(new Fact(Kind.CHECKS_HOST, "", "", ""));
         }

@@ -151,7 +151,8 @@ final class ServerInspector {
         .values()
         .removeIf(cachedEntry -> now - cachedEntry.askedNanos() > CERTIFICATE_MAX_AGE.toNanos());
     Certificate cachedEntry = certificates.get(node.id());
-    if (cachedEntry == null) {
+    // An expired certificate blocks operations, so its renewal must show at once.
+    if (cachedEntry == null || cachedEntry.shown().filter(this::hasExpired).isPresent()) {
       cachedEntry = new Certificate(ServerCertificate.fetch(node, QUERY_TIMEOUT), now);
       certificates.put(node.id(), cachedEntry);
     }
@@ -162,10 +163,15 @@ final class ServerInspector {
     String expiryDay = certificate.end().truncatedTo(ChronoUnit.DAYS).toString();
     return Stream.concat(
         certificate.end().isBefore(time.now().plus(EXPIRY_WARNING_PERIOD))
-            ? Stream.of(new Fact(Kind.CERTIFICATE, expiryDay, "", ""))
+            ? Stream.of(
+                new Fact(Kind.CERTIFICATE, expiryDay, "", hasExpired(certificate) ? "expired" : ""))
             : Stream.empty(),
         certificate.named()
             ? Stream.empty()
             : Stream.of(new Fact(Kind.OTHER_HOST, node.replicationAddress().host(), "", "")));
+  }
+
+  private boolean hasExpired(ServerCertificate certificate) {
+    return certificate.end().isBefore(time.now());
   }
 }

@@ -146,6 +146,21 @@ public final class JdbcFailoverRepository
             and node_id = standby.id and confirmed)
       """;
 
+  /**
+   * A rollback skips unavailable standbys. A leader instance that was suspended can also attach a
+   * standby shortly after it was seen following the primary again.
+   */
+  private static final String ABANDONED_CASCADE_SQL =
+      """
+      select 1 from failover join failover_step on failover_id = failover.id
+      where node_id = ? and cluster_id = ? and target in (?, node_id) and step = 'REPOINT'
+        and state = 'ABANDONED'
+        and (ended_at > clock_timestamp() - interval '10 minutes' or not exists (
+               select from lost_standby since
+               where since.cluster_id = failover.cluster_id and since.term >= failover.term
+                 and since.node_id = failover_step.node_id and confirmed))
+      """;
+
   private static final String CLUSTER_UNCHANGED_CLAUSE =
       """
       where id = ? and term = ? and primary_node = ? and version = ? and not paused
@@ -432,8 +447,11 @@ public final class JdbcFailoverRepository
       throws FailoverLogException {
     return !statements
         .read(
-            MISSED_REPLACEMENT_SQL,
+            MISSED_REPLACEMENT_SQL + "union all " + ABANDONED_CASCADE_SQL,
             row -> row.getInt(1),
+            standby.value(),
+            cluster.value(),
+            replacedNode.value(),
             standby.value(),
             cluster.value(),
             replacedNode.value())
@@ -513,6 +531,10 @@ public final class JdbcFailoverRepository
   public void abandoned(FailoverClaim claim, String reason) throws FailoverLogException {
     updateFailover(claim, ENDED_MESSAGE, END_SQL, "ABANDONED", reason, claim.id());
     redo.recordEnd(claim);
+    if (claim.target() != null) {
+      // A failover may have to follow at once, and its claim needs the current term.
+      inventory.refresh();
+    }
   }
 
   private void updateFailover(

@@ -11,6 +11,7 @@ import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.domain.PatroniStandbyConfig;
+import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.operations.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.operations.ClusterSwitchover.Begun;
@@ -67,7 +68,7 @@ public final class PendingOperationStore {
           update operation
           set ended_at = clock_timestamp(), ended_as = ?, rule = ?, outcome = ?
           where id = ? and ended_at is null and exists (select from held)
-            and not exists (select from failover where failover.id = operation.id)
+            and (? or not exists (select from failover where failover.id = operation.id))
           """;
 
   /**
@@ -168,7 +169,14 @@ public final class PendingOperationStore {
         };
     requireOneRow(
         statements.update(
-            RECORD_RESULT_SQL, token, endState, decision.rule(), decision.reason(), operation.id()),
+            RECORD_RESULT_SQL,
+            token,
+            endState,
+            decision.rule(),
+            decision.reason(),
+            operation.id(),
+            // Poolers are paused last, so their refusal follows the start.
+            decision.rule().equals(SwitchoverRules.POOLER_RULE)),
         "the operation is no longer pending, or the leader instance has changed");
   }
 

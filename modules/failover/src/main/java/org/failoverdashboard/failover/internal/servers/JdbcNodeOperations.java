@@ -144,6 +144,7 @@ public final class JdbcNodeOperations implements NodeOperations {
   private final NodeSql sql;
   private final WalReceiverControl walReceiverControl;
   private final PrimaryConninfoEditor conninfoEditor;
+  private final CascadeConnector cascades;
   private final ConfigurationFence fence;
   private final WalSenderBlocker walSenderBlocker;
   private final PrimaryQuiescer primaryQuiescer;
@@ -179,6 +180,7 @@ public final class JdbcNodeOperations implements NodeOperations {
     this.sql = new NodeSql(connections, isGone);
     this.walReceiverControl = new WalReceiverControl(sql, observedTimeline, time);
     this.conninfoEditor = new PrimaryConninfoEditor(sql, walReceiverControl, time);
+    this.cascades = new CascadeConnector(sql, time);
     this.time = time;
     this.fence = new ConfigurationFence(sql);
     this.walSenderBlocker = walSenderBlocker;
@@ -390,6 +392,33 @@ public final class JdbcNodeOperations implements NodeOperations {
   public Lsn catchUp(Node standby, Lsn position, Duration timeout)
       throws NodeOperationException, InterruptedException {
     return primaryQuiescer.awaitCatchUp(standby, position, timeout);
+  }
+
+  @Override
+  public Lsn padWal(Node primary, long bytes) throws NodeOperationException {
+    return sql.run(primary, connection -> WalSql.pad(connection, bytes));
+  }
+
+  @Override
+  public WalStatus walStatus(Node node) throws NodeOperationException {
+    return sql.run(node, WalSql::status);
+  }
+
+  @Override
+  public boolean attach(Node standby, String upstream, Node source) throws NodeOperationException {
+    return cascades.attach(standby, upstream, source);
+  }
+
+  @Override
+  public boolean awaitStream(
+      Node standby, Node source, Lsn position, boolean endConflicts, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    return cascades.awaitStream(standby, source, position, endConflicts, timeout);
+  }
+
+  @Override
+  public boolean awaitStreamEnd(Node standby) throws NodeOperationException {
+    return sql.run(standby, WalSql::awaitStreamEnd);
   }
 
   @Override

@@ -36,7 +36,7 @@ final class PrimaryConninfoEditor {
    * for a receiver that is about to be rejected (walreceiver.c, {@code WalReceiverMain}). An
    * accepted one waits for WAL, writes it, or has differing message timestamps.
    */
-  private static final String CONNECTED_CONDITION =
+  static final String CONNECTED_CONDITION =
       """
       (exists (
         select from pg_stat_get_activity(null)
@@ -67,7 +67,7 @@ final class PrimaryConninfoEditor {
           .replace("{manager}", DETECT_MANAGER_SQL);
 
   /** Occasionally reloads within {@link NodeSql#waitUntil}, to end the standby's retry wait. */
-  private static final String END_RETRY_WAIT_SQL =
+  static final String END_RETRY_WAIT_SQL =
       """
       if i in (10, 20, 40, 80, 200) then
             if not %s then
@@ -173,7 +173,7 @@ final class PrimaryConninfoEditor {
     return new NodeOperations.Upstream(row.getString(1), row.getString(3), row.getString(2));
   }
 
-  private static ConnectionString parseConninfo(Node standby, String upstream)
+  static ConnectionString parseConninfo(Node standby, String upstream)
       throws NodeOperationException {
     try {
       return ConnectionString.parse(upstream);
@@ -345,7 +345,7 @@ final class PrimaryConninfoEditor {
         Level.WARNING, "{0} streams without its slot {1} now: {2}", standby.name(), slot, reason);
   }
 
-  private static boolean isSlotUnavailable(NodeOperationException failure) {
+  static boolean isSlotUnavailable(NodeOperationException failure) {
     return failure.getCause() instanceof SQLException sqlError
         && SLOT_UNAVAILABLE_SQLSTATES.contains(String.valueOf(sqlError.getSQLState()));
   }
@@ -436,7 +436,7 @@ final class PrimaryConninfoEditor {
   }
 
   /** Returns the name of the slot it streams from; empty when none. */
-  private static String setUpstream(Connection connection, String upstream) throws SQLException {
+  static String setUpstream(Connection connection, String upstream) throws SQLException {
     return NodeSql.roundTrip(
         connection,
         row -> String.valueOf(row.getString(1)),

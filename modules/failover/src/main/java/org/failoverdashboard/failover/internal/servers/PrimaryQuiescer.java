@@ -157,7 +157,7 @@ final class PrimaryQuiescer {
               ConfigurationFence.CLIENTS_CONDITION,
               CommitProbe.COMMITTED_XIDS_SQL);
 
-  /** The maximum time between the quiesce and the detach. */
+  /** The maximum time between the catch-up and the detach. */
   private static final Duration MAX_QUIESCE_AGE = Duration.ofSeconds(10);
 
   /**
@@ -170,8 +170,8 @@ final class PrimaryQuiescer {
    */
   private record Quiet(
       Node primary, long term, Lsn end, long next, long sinceNanos, @Nullable NodeId successor) {
-    Quiet withSuccessor(Node standby) {
-      return new Quiet(primary, term, end, next, sinceNanos, standby.id());
+    Quiet withSuccessor(Node standby, long nowNanos) {
+      return new Quiet(primary, term, end, next, nowNanos, standby.id());
     }
   }
 
@@ -198,12 +198,15 @@ final class PrimaryQuiescer {
     if (isStillQuiesced(primary, term)) {
       return readWalEnd(primary, term, FLUSH_STATEMENTS);
     }
-    String names = sql.run(primary, connection -> text(connection, STANDBY_NAMES_SQL));
+    CommitSettings settings = sql.run(primary, PrimaryQuiescer::readCommitSettings);
+    String names = settings.standbyNames();
     boolean needsFence = !FencingStandbyNames.belongsToTerm(names, term);
     String remedy = "";
     if (needsFence) {
-      rejectBypassingSettings(primary);
-      remedy = sql.run(primary, connection -> text(connection, REMEDY_SQL));
+      if (!settings.bypasses().isEmpty()) {
+        throw new NodeOperationException(false, primary.name() + ": " + settings.bypasses());
+      }
+      remedy = settings.remedy();
       sql.run(
           primary,
           connection -> ConfigurationFence.writeSyncSettings(connection, OptionalLong.of(term)));
@@ -256,12 +259,13 @@ final class PrimaryQuiescer {
             + " ms");
   }
 
-  private void rejectBypassingSettings(Node primary) throws NodeOperationException {
-    String bypassingSettings =
-        sql.run(primary, connection -> text(connection, BYPASSING_SETTINGS_SQL));
-    if (!bypassingSettings.isEmpty()) {
-      throw new NodeOperationException(false, primary.name() + ": " + bypassingSettings);
-    }
+  private record CommitSettings(String standbyNames, String bypasses, String remedy) {}
+
+  private static CommitSettings readCommitSettings(Connection connection) throws SQLException {
+    return NodeSql.roundTrip(
+        connection,
+        row -> new CommitSettings(row.getString(1), row.getString(2), row.getString(3)),
+        "%s, (%s), (%s)".formatted(STANDBY_NAMES_SQL, BYPASSING_SETTINGS_SQL, REMEDY_SQL));
   }
 
   /**
@@ -345,9 +349,11 @@ final class PrimaryQuiescer {
       time.sleep(POLL_INTERVAL);
       flushedLsn = sql.run(standby, connection -> awaitReceivedLsn(connection, waitSql));
     }
-    if (flushedLsn.compareTo(position) >= 0) {
-      Quiet lastQuiesce = quiet;
-      quiet = lastQuiesce == null ? null : lastQuiesce.withSuccessor(standby);
+    Quiet lastQuiesce = quiet;
+    if (lastQuiesce != null
+        && lastQuiesce.end().equals(position)
+        && flushedLsn.compareTo(position) >= 0) {
+      quiet = lastQuiesce.withSuccessor(standby, time.nanoTime());
     }
     return flushedLsn;
   }

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
@@ -18,8 +19,10 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Request;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Result;
+import org.failoverdashboard.failover.internal.commands.CommandInput;
 import org.failoverdashboard.failover.internal.commands.CommandRunner;
 import org.failoverdashboard.failover.internal.hosts.HostScript;
+import org.failoverdashboard.failover.internal.hosts.StreamingLoginCheck;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -34,6 +37,9 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 public final class RejoinCommand {
   private static final String STANDBY_NAME_PLACEHOLDER = "{application_name}";
 
+  /** Ends a template that passes further arguments and its standard input on to rejoin.sh. */
+  private static final String OPTIONS_PLACEHOLDER = "{script_options}";
+
   /** Matches a value that is safe for a shell, because ssh passes arguments to one. */
   private static final Pattern SAFE_NAME_PATTERN = Pattern.compile("\\w[\\w./:@%+=,-]*");
 
@@ -47,7 +53,8 @@ public final class RejoinCommand {
     SAVE_DIVERGED,
     STOP_FIRST,
     BASE_BACKUP,
-    CLEAN_STOP
+    CLEAN_STOP,
+    PREPARED_STOP
   }
 
   private static final String USAGE = "NODE PRIMARY_HOST PRIMARY_PORT";
@@ -62,6 +69,7 @@ public final class RejoinCommand {
       List.of("rejoin", "{node}", "{primary_host}", "{primary_port}", STANDBY_NAME_PLACEHOLDER);
 
   private final List<String> commandTemplate;
+  private final boolean passesOptions;
   private final HostScript hostScript;
   private final ReportStore reports;
   private final Duration limit;
@@ -80,8 +88,10 @@ public final class RejoinCommand {
       String template, HostScript hostScript, Duration limit, ReportStore reports, Time time) {
     this.hostScript = hostScript;
     this.reports = reports;
-    this.commandTemplate =
+    List<String> words =
         template.isBlank() ? List.of() : Arrays.stream(template.strip().split("\\s+")).toList();
+    this.passesOptions = !words.isEmpty() && words.getLast().equals(OPTIONS_PLACEHOLDER);
+    this.commandTemplate = passesOptions ? words.subList(0, words.size() - 1) : words;
     this.limit = limit;
     this.time = time;
   }
@@ -105,7 +115,7 @@ public final class RejoinCommand {
 
     @Override
     public void begin(Request request, Consumer<Result> onFinished) {
-      start(request, false, onFinished);
+      start(request, () -> run(request), onFinished);
     }
 
     @Override
@@ -120,8 +130,43 @@ public final class RejoinCommand {
 
     @Override
     public void stopForSwitchover(Request request, Consumer<Result> onFinished) {
+      startStop(request, () -> run(request, Requirement.CLEAN_STOP, () -> true), onFinished);
+    }
+
+    @Override
+    public Optional<PreparedStop> prepareStop(Request request, Consumer<Result> onFinished) {
+      if (!hasHostAccess(request.node()) && !passesOptions) {
+        return Optional.empty();
+      }
+      PreparedStopSession session = new PreparedStopSession();
+      startStop(
+          request,
+          () ->
+              run(
+                  request,
+                  Requirement.PREPARED_STOP,
+                  session::shouldContinue,
+                  session,
+                  session::onOutput),
+          onFinished);
+      return Optional.of(session);
+    }
+
+    private void startStop(Request request, Invocation invocation, Consumer<Result> onFinished) {
       stoppingNodes.add(request.node().id());
-      start(request, true, onFinished.andThen(_ -> stoppingNodes.remove(request.node().id())));
+      start(
+          request,
+          invocation,
+          result -> {
+            stoppingNodes.remove(request.node().id());
+            onFinished.accept(result);
+          });
+    }
+
+    @Override
+    public Optional<String> streamingLoginError(Node standby, Node source)
+        throws InterruptedException {
+      return StreamingLoginCheck.run(hostScript, standby, source);
     }
 
     @Override
@@ -129,17 +174,21 @@ public final class RejoinCommand {
       return stoppingNodes.contains(node);
     }
 
-    private void start(Request request, boolean stopOnly, Consumer<Result> onFinished) {
-      Thread thread =
-          threads.newThread(() -> onFinished.accept(runUntilInterrupted(request, stopOnly)));
+    private void start(Request request, Invocation invocation, Consumer<Result> onFinished) {
+      Thread thread = threads.newThread(() -> onFinished.accept(runUntilInterrupted(invocation)));
       thread.setName("rejoin-" + request.node().name());
       thread.start();
     }
   }
 
-  private Result runUntilInterrupted(Request request, boolean stopOnly) {
+  @FunctionalInterface
+  private interface Invocation {
+    Result run() throws InterruptedException;
+  }
+
+  private static Result runUntilInterrupted(Invocation invocation) {
     try {
-      return stopOnly ? run(request, Requirement.CLEAN_STOP, () -> true) : run(request);
+      return invocation.run();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return new Result(false, "stopped because this instance is shutting down");
@@ -200,7 +249,7 @@ public final class RejoinCommand {
 
   /** Whether the configured command takes the arguments of rejoin.sh. */
   public boolean callsScript() {
-    return SCRIPT_CALL_PATTERN.matcher(String.join(" ", commandTemplate)).find();
+    return passesOptions || SCRIPT_CALL_PATTERN.matcher(String.join(" ", commandTemplate)).find();
   }
 
   private static String fillPlaceholders(String argument, Map<String, String> placeholderValues) {
@@ -238,12 +287,34 @@ public final class RejoinCommand {
 
   private Result run(Request request, Requirement requirement, BooleanSupplier shouldContinue)
       throws InterruptedException {
+    return run(request, requirement, shouldContinue, CommandInput.NONE, _ -> {});
+  }
+
+  private Result run(
+      Request request,
+      Requirement requirement,
+      BooleanSupplier shouldContinue,
+      CommandInput input,
+      Consumer<byte[]> onOutput)
+      throws InterruptedException {
     RejoinOutput rejoinOutput = new RejoinOutput(lines -> reports.save(request, lines));
     List<String> arguments = arguments(request, requirement);
     CommandRunner.Result result =
         commandTemplate.isEmpty() || hasHostAccess(request.node())
-            ? hostScript.run(request.node(), arguments, limit, shouldContinue, rejoinOutput::append)
-            : CommandRunner.stream(arguments, limit, shouldContinue, rejoinOutput::append, time);
+            ? hostScript.run(
+                request.node(),
+                arguments,
+                limit,
+                shouldContinue,
+                input,
+                onOutput.andThen(rejoinOutput::append))
+            : CommandRunner.stream(
+                arguments,
+                limit,
+                shouldContinue,
+                input,
+                onOutput.andThen(rejoinOutput::append),
+                time);
     String output = rejoinOutput.finish();
     outputListener.accept(request.cluster().id(), output);
     if (result.exitCode() == null) {

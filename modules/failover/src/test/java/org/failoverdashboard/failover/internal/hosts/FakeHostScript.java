@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.failoverdashboard.failover.api.HostAccess;
+import org.failoverdashboard.failover.internal.commands.CommandInput;
 import org.failoverdashboard.failover.internal.commands.CommandRunner;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ public final class FakeHostScript implements HostScript {
       List<String> action,
       Duration timeout,
       BooleanSupplier shouldContinue,
+      CommandInput input,
       Consumer<byte[]> output) {
     CommandRunner.Result result = Objects.requireNonNull(response);
     output.accept(result.output().getBytes(StandardCharsets.UTF_8));

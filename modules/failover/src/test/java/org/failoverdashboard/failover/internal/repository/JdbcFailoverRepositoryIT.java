@@ -19,9 +19,12 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
@@ -630,9 +633,38 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
         .as("only intended")
         .isTrue();
 
-    repository.confirmFollow(cluster(), spareStandby, first.token());
+    repository.confirmFollow(
+        cluster().withTerm(claim.term(), candidate.id()), spareStandby, first.token());
 
     assertThat(repository.missedReplacement(cluster().id(), oldPrimary.id(), spareStandby.id()))
+        .isFalse();
+  }
+
+  @Test
+  void cascadeOfAnAbandonedSwitchoverIsNotIntended() throws FailoverLogException {
+    JdbcFailoverRepository repository = repository(first);
+    PreFailoverTopology topology =
+        new PreFailoverTopology(
+            cluster(), oldPrimary.id(), Lsn.ZERO, 1, SynchronousCommitConfig.UNKNOWN, false, null);
+    Decision decision =
+        new Decision(
+            "switchover-ordered",
+            DecisionOutcome.SWITCH_OVER,
+            "test",
+            candidate.id(),
+            List.of(),
+            null,
+            List.of(),
+            List.of(),
+            List.of());
+    FailoverClaim claim =
+        repository.claim(new UUID(1, 1), new UUID(1, 2), topology, decision, first.token());
+    repository.recordIntent(claim, Map.of(FailoverStep.REPOINT, List.of(spareStandby)));
+    repository.abandoned(claim, "test");
+
+    assertThat(repository.missedReplacement(cluster().id(), candidate.id(), spareStandby.id()))
+        .isTrue();
+    assertThat(repository.missedReplacement(cluster().id(), spareStandby.id(), candidate.id()))
         .isFalse();
   }
 

@@ -10,12 +10,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Result;
 import org.failoverdashboard.failover.internal.hosts.FakeHostScript;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -68,6 +70,33 @@ class RejoinCommandTest {
     command.in(_ -> new Thread(() -> {})).stopForSwitchover(request("pg_old", false), _ -> {});
 
     assertThat(command.in(Thread::new).isStopping(oldPrimary.id())).isTrue();
+  }
+
+  @Test
+  void doesNotRunAUsersCommandWhileThePrimaryServes() {
+    RejoinAction action = command("rejoin {node} {primary_host} {primary_port}").in(Thread::new);
+
+    assertThat(action.prepareStop(request("pg_old", false), _ -> {})).isEmpty();
+  }
+
+  @Test
+  @Timeout(20)
+  void sendsTheStopRequestToAPreparedScript() throws Exception {
+    Path script = directory.resolve("rejoin");
+    Files.writeString(
+        script, "echo 'rejoin: ready to stop'; read -r request; echo \"$* $request\"");
+    CompletableFuture<Result> result = new CompletableFuture<>();
+
+    RejoinAction.PreparedStop stop =
+        command("bash " + script + " {node} {script_options}")
+            .in(Thread::new)
+            .prepareStop(request("pg_old", false), result::complete)
+            .orElseThrow();
+    Eventually.holds("the script is ready", Duration.ofSeconds(10), stop::isReady);
+    assertThat(result).isNotDone();
+    stop.stop();
+
+    assertThat(result.get().output()).endsWith("old --require prepared-stop stop");
   }
 
   @Test

@@ -112,7 +112,14 @@ class RejoinScriptIT {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"clean_stop", "abandoned_stop", "default_retention", "stop_first", "rebuilds"})
+      strings = {
+        "clean_stop",
+        "abandoned_stop",
+        "prepared_stop",
+        "default_retention",
+        "stop_first",
+        "rebuilds"
+      })
   void rejoinScriptRecoversServerWithDefaultSettings(String scenario) throws Exception {
     run(asPostgres("bash", directory + "/recovery.sh", scenario, freePort(), freePort()));
   }

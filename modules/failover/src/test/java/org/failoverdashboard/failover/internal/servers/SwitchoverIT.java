@@ -33,6 +33,7 @@ import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.SynchronousCommitConfig;
+import org.failoverdashboard.core.domain.SwitchoverPlan;
 import org.failoverdashboard.core.plan.Failover;
 import org.failoverdashboard.core.plan.FailoverAdvisor;
 import org.failoverdashboard.core.plan.FailoverClaim;
@@ -41,9 +42,12 @@ import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.plan.FailoverResult;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.plan.PrimaryShutdown;
+import org.failoverdashboard.core.plan.SlotHandover;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.SwitchoverListener;
+import org.failoverdashboard.core.plan.SwitchoverOptions;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.lab.LabCluster;
@@ -54,6 +58,7 @@ import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.CommitGap;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
+import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -102,7 +107,7 @@ class SwitchoverIT {
       LabCluster lab, LabNode from, LabNode to, LabWriter writer, Insisting insisting)
       throws Exception {
     long startNanos = time.nanoTime();
-    FailoverResult end = switchover(lab, from, to).begin();
+    FailoverResult end = runSwitchover(lab, from, to);
     double elapsedMillis = (time.nanoTime() - startNanos) / 1e6;
 
     assertThat(end)
@@ -123,7 +128,7 @@ class SwitchoverIT {
   }
 
   @Test
-  void unfencesPrimaryWhenTargetCannotCatchUp() throws Exception {
+  void keepsPrimaryWhenNoStandbyCanCatchUp() throws Exception {
     try (LabCluster lab = startLab(false);
         LabWriter writer = LabWriter.start(lab, WRITE_INTERVAL, TIMEOUT, time)) {
       LabNode primary = lab.nodes().get(0);
@@ -131,10 +136,11 @@ class SwitchoverIT {
       await(() -> writer.acknowledged().size() > 20);
       String names = queryValue(primary, "show synchronous_standby_names");
       primary.replicationProxy().fault(target.name(), LinkFault.SILENT);
+      primary.replicationProxy().fault(lab.nodes().get(2).name(), LinkFault.SILENT);
       int before = writer.acknowledged().size();
       await(() -> writer.acknowledged().size() > before + 5);
 
-      FailoverResult end = switchover(lab, primary, target).begin();
+      FailoverResult end = runSwitchover(lab, primary, target);
 
       assertThat(end)
           .isInstanceOfSatisfying(
@@ -148,6 +154,51 @@ class SwitchoverIT {
       assertThat(queryValue(primary, "show synchronous_standby_names")).isEqualTo(names);
       assertThat(queryValue(primary, "show default_transaction_read_only")).isEqualTo("off");
       assertThat(target.isPrimary()).isFalse();
+    }
+  }
+
+  @Test
+  void targetCatchesUpThroughAnotherStandbyWhenItsOwnLinkStalls() throws Exception {
+    try (LabCluster lab = startLab(true);
+        LabWriter writer = LabWriter.start(lab, WRITE_INTERVAL, TIMEOUT, time)) {
+      LabNode primary = lab.nodes().get(0);
+      LabNode target = lab.nodes().get(1);
+      primary.replicationProxy().fault(target.name(), LinkFault.SILENT);
+      int before = writer.acknowledged().size();
+      await(() -> writer.acknowledged().size() > before + 20);
+
+      assertThat(runSwitchover(lab, primary, target)).isInstanceOf(FailoverResult.Completed.class);
+
+      await(() -> writer.latest().filter(row -> row.node().equals(target.name())).isPresent());
+      assertThat(writer.lostRows(target)).isEmpty();
+    }
+  }
+
+  @Test
+  void sessionsSurviveWhenTheOtherStandbyCannotConnectToTheTarget() throws Exception {
+    try (LabCluster lab = startLab(true);
+        Connection session =
+            lab.nodes()
+                .getFirst()
+                .server()
+                .connect("postgres", "writer", lab.writer().password())) {
+      LabNode primary = lab.nodes().get(0);
+      LabNode target = lab.nodes().get(1);
+      LabNode otherStandby = lab.nodes().get(2);
+      target.replicationProxy().fault(otherStandby.name(), LinkFault.SILENT);
+
+      assertThat(runSwitchover(lab, primary, target))
+          .isInstanceOfSatisfying(
+              FailoverResult.Abandoned.class,
+              it ->
+                  assertThat(it.reason())
+                      .contains(
+                          otherStandby.name()
+                              + " could not open a replication connection to "
+                              + target.name()));
+
+      assertThat(session.isValid(5)).isTrue();
+      await(() -> otherStandby.streamsFrom(primary));
     }
   }
 
@@ -181,8 +232,7 @@ class SwitchoverIT {
                 .formatted(ReplayProgress.STARTUP_WAIT_SQL, ReplayProgress.CONFLICT_REGEX),
             "t");
 
-        assertThat(switchover(lab, first, second).begin())
-            .isInstanceOf(FailoverResult.Completed.class);
+        assertThat(runSwitchover(lab, first, second)).isInstanceOf(FailoverResult.Completed.class);
 
         await(() -> writer.latest().filter(row -> row.node().equals(second.name())).isPresent());
         assertThat(otherStandby.streamsFrom(second)).isTrue();
@@ -200,7 +250,9 @@ class SwitchoverIT {
         time);
   }
 
-  private Switchover switchover(LabCluster lab, LabNode from, LabNode to) throws SQLException {
+  /** Includes the steps for long links. */
+  private FailoverResult runSwitchover(LabCluster lab, LabNode from, LabNode to)
+      throws SQLException, InterruptedException {
     Node primary = node(from);
     Cluster cluster =
         NodeFixtures.cluster(new ClusterId(new UUID(0, 1)), lab, Policy.FASTEST, from);
@@ -232,7 +284,27 @@ class SwitchoverIT {
             new NoObjection(),
             time,
             StepTimeouts.DEFAULT);
-    return new Switchover(claim, node(to), nodeOperations, report, failover, time);
+    List<Node> standbys = preFailoverTopology.standbys();
+    List<Node> followers = standbys.stream().filter(it -> !it.equals(node(to))).toList();
+    int needed = SynchronousSetting.of(preFailoverTopology.waited().standbyNames()).needed();
+    SwitchoverPlan plan =
+        new SwitchoverPlan(
+            node(to),
+            followers,
+            List.of(),
+            standbys,
+            standbys,
+            new SwitchoverPlan.Quorum(needed, standbys),
+            new SwitchoverPlan.Quorum(needed, followers));
+    return new Switchover(claim, node(to), nodeOperations, report, failover, time)
+        .begin(
+            new SwitchoverOptions(
+                plan,
+                Set.of(),
+                needed > 0,
+                SlotHandover.NONE,
+                PrimaryShutdown.NONE,
+                SwitchoverOptions.Environment.NONE));
   }
 
   private void await(java.util.function.BooleanSupplier condition) {

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param lossReview null until a user has reviewed the loss
  * @param clientOutageMs from the start of the write downtime until the address that applications
  *     use led to the primary; null if it was not measured
+ * @param expectedOutageMs the write downtime that the plan of a switchover predicted; otherwise
+ *     null
  */
 public record Incident(
     UUID id,
@@ -50,7 +52,8 @@ public record Incident(
     boolean awaitingProtection,
     boolean lossUnreviewed,
     @Nullable LossReview lossReview,
-    @Nullable Long clientOutageMs) {
+    @Nullable Long clientOutageMs,
+    @Nullable Long expectedOutageMs) {
 
   /** Creates an incident that awaits neither protection nor a loss review. */
   public Incident(
@@ -87,6 +90,7 @@ public record Incident(
         region,
         false,
         false,
+        null,
         null,
         null);
   }

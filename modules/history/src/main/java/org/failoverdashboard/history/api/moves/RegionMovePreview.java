@@ -82,7 +82,10 @@ public record RegionMovePreview(
         preview.targetRegion(),
         loss == null ? null : loss.bytes(),
         loss == null ? null : Boolean.valueOf(loss.isExcluded()),
-        OutageEstimate.of(preview.cluster(), preview.target() != null, similarIncidents),
+        preview.expectedOutageMs() != null
+            ? new OutageEstimate(
+                preview.expectedOutageMs(), "predicted from the current round trips and lag")
+            : OutageEstimate.of(preview.cluster(), preview.target() != null, similarIncidents),
         preview.blockedBy());
   }
 

@@ -141,7 +141,10 @@ public final class IncidentProjection {
         replacement.isPresent() && !ClosureEvents.protectionWaitEnded(events),
         replacement.isPresent() && review.isEmpty() && mayHaveLostCommits(steps, kind),
         review.orElse(null),
-        ClientOutage.recorded(events).orElse(null));
+        ClientOutage.recorded(events).orElse(null),
+        lastStep(steps, IncidentPhase.ORDERED)
+            .map(step -> step.numberField("expected_outage_ms"))
+            .orElse(null));
   }
 
   /**

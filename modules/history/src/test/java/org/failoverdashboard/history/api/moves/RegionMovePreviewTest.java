@@ -76,6 +76,7 @@ class RegionMovePreviewTest {
         standbysLeft,
         writesWaitReason,
         false,
-        loss);
+        loss,
+        null);
   }
 }

@@ -219,6 +219,15 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
   public boolean missedReplacement(
       ControlTables tables, ClusterId cluster, NodeId replacedPrimary, NodeId standby) {
 
+    if (tables
+        .failoversOf(cluster)
+        .filter(row -> row.isAbandoned() && row.hasIntent(FailoverStep.REPOINT, standby))
+        .filter(row -> replacedPrimary.equals(row.target) || standby.equals(row.target))
+        .anyMatch(row ->
+            tables.now() - row.endedAt() < Duration.ofMinutes(10).toNanos()
+                || row.term > tables.repointTerm(standby))) {
+      return true;
+    }
     long lastRepointTerm =
         tables
             .failoversOf(cluster)

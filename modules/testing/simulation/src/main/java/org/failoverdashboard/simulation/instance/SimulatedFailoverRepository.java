@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -194,6 +195,14 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   @Override
   public void abandoned(FailoverClaim claim, String reason) throws FailoverLogException {
     update(tables -> sql.end(tables, claim, "ABANDONED", leaseHolder));
+    if (claim.target() != null) {
+      try {
+        Cluster current = read(tables -> tables.cluster(claim.electorate().cluster().id()));
+        published.now(current.id(), current.term(), Objects.requireNonNull(current.primary()));
+      } catch (FailoverLogException _) {
+        // As in production, the periodic refresh follows.
+      }
+    }
   }
 
   @Override

@@ -243,6 +243,38 @@ record SimulatedNodeOperations(
   }
 
   @Override
+  public WalStatus walStatus(Node node) throws NodeOperationException {
+    return new WalStatus(query(node, SimulatedServer::position));
+  }
+
+  @Override
+  public boolean attach(Node standby, String upstream, Node source) throws NodeOperationException {
+    return query(standby, server -> setUpstream(FailoverStep.REPOINT, server, source.name()));
+  }
+
+  @Override
+  public boolean awaitStream(
+      Node standby, Node source, Lsn position, boolean endConflicts, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    long startNanos = process.time().nanoTime();
+    while (!query(standby, server -> hasStreamed(server, source, position))) {
+      if (process.time().nanoTime() - startNanos >= timeout.toNanos()) {
+        return false;
+      }
+      process.time().sleep(RELOAD_INTERVAL);
+    }
+    return true;
+  }
+
+  private static boolean hasStreamed(SimulatedServer server, Node source, Lsn position) {
+    ServerState.Receiver receiver = server.receiver().view();
+    return isStreaming(server, 0)
+        && receiver != null
+        && source.name().equals(receiver.host())
+        && server.position().compareTo(position) >= 0;
+  }
+
+  @Override
   public void release(Node primary, long term) throws NodeOperationException {
     query(
         primary,

@@ -1,0 +1,172 @@
+package org.failoverdashboard.core.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import java.util.Set;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class SwitchoverPreparationTest extends LivingPrimary
+    implements SwitchoverOptions.Environment {
+  private static final long SEGMENT_BYTES = 16 << 20;
+
+  private @Nullable String loginError;
+  private @Nullable String interruption;
+
+  @Test
+  void restoresTheStandbyAndNeverStopsWritesIfItCannotFollow() throws InterruptedException {
+    world.server("beta").rejectsReplication = true;
+
+    assertEndsUnnoticed(
+        "target-not-ready", "gamma could not open a replication connection to beta");
+    assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
+  }
+
+  @Test
+  void operatorCanAcceptAnUnprovenPath() throws InterruptedException {
+    world.server("beta").rejectsReplication = true;
+
+    assertThat(switchOver("target-not-ready")).isInstanceOf(FailoverResult.Completed.class);
+  }
+
+  @Test
+  void failedLoginTestInterruptsNoStream() throws InterruptedException {
+    loginError = "certificate expired";
+
+    assertEndsUnnoticed(
+        "target-not-ready", "gamma cannot log in to beta for replication: certificate expired");
+    assertThat(world.log).doesNotContain("attach gamma", "restore gamma");
+  }
+
+  @Test
+  void endsWhenTheClusterChanges() throws InterruptedException {
+    world.onCall("attach gamma", () -> interruption = "the cluster was paused");
+
+    assertEndsUnnoticed("interrupted", "paused");
+  }
+
+  @Test
+  void movesTheOnlySynchronousStandbyAfterTheLastWalAndBeforeThePromotion()
+      throws InterruptedException {
+    cluster.standbyNames("gamma").writes("alpha", 1000);
+
+    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(world.log)
+        .containsOnlyOnce("attach gamma")
+        .containsSubsequence("catch up beta", "attach gamma", "await stream of gamma", "cut beta");
+  }
+
+  @Test
+  void recognizesAStandbyWhoseInventoryEntryDiffersFromThePlan() throws InterruptedException {
+    SwitchoverOptions options = LivingWorld.options(cluster);
+    cluster.priority("gamma", 9);
+
+    assertThat(switchover().begin(options)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(world.log).contains("attach gamma").doesNotContain("cut gamma");
+  }
+
+  @Test
+  void endsWithoutWaitingForAStandbyThatDied() throws InterruptedException {
+    world.onCall("await stream of gamma", () -> world.server("gamma").down = true);
+
+    assertEndsUnnoticed("target-not-ready", "gamma refuses connections");
+  }
+
+  @Test
+  void rollbackKeepsTheStreamThatCommitsNeed() throws InterruptedException {
+    cluster.standbyNames("gamma").writes("alpha", 1000);
+    world.targetStuck = true;
+
+    assertThat(switchOver()).isInstanceOf(FailoverResult.Abandoned.class);
+    assertThat(world.log)
+        .contains("release alpha")
+        .doesNotContain("cut gamma", "attach gamma", "cut beta");
+  }
+
+  @Test
+  void laggingTargetCatchesUpThroughTheOtherStandby() throws InterruptedException {
+    lagBySeconds(100);
+
+    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(world.log)
+        .containsSubsequence(
+            "attach beta",
+            "quiesce alpha",
+            "cut gamma",
+            "catch up beta",
+            "cut beta",
+            "attach gamma",
+            "promote beta");
+    assertThat(world.padding).isEmpty();
+  }
+
+  @Test
+  void longPauseNeedsConsentAndThenOutlastsTheUsualLimit() throws InterruptedException {
+    cluster.standbyNames("beta").writes("alpha", 1000);
+    lagBySeconds(300);
+
+    assertEndsUnnoticed("long-pause", "would pause for about");
+
+    world.state = "RUNNING";
+    assertThat(switchOver("long-pause")).isInstanceOf(FailoverResult.Completed.class);
+  }
+
+  @Test
+  void startsANewSegmentInGrowingPieces() throws InterruptedException {
+    world.servers.values().forEach(server -> server.position = SEGMENT_BYTES / 2);
+
+    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(world.padding).startsWith(32L << 10, 64L << 10);
+    assertThat(world.forkPosition).isBetween(SEGMENT_BYTES, SEGMENT_BYTES + (64 << 10));
+  }
+
+  @Test
+  void stopsPaddingOnASlowLink() throws InterruptedException {
+    world.servers.values().forEach(server -> server.position = SEGMENT_BYTES / 2);
+    world.bytesPerPoll = 20_000;
+
+    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(world.padding).containsExactly(32L << 10, 64L << 10);
+  }
+
+  private void lagBySeconds(int seconds) {
+    world.bytesPerPoll = 1_000;
+    world.onPollTimeout = () -> time.sleep(WaitTimer.INTERVAL);
+    world.server("alpha").position += 2 * world.bytesPerPoll * seconds;
+  }
+
+  private void assertEndsUnnoticed(String rule, String reason) throws InterruptedException {
+    assertThat(switchOver())
+        .isInstanceOfSatisfying(
+            FailoverResult.Abandoned.class,
+            it -> {
+              assertThat(it.rule()).isEqualTo(rule);
+              assertThat(it.reason()).contains(reason);
+            });
+    assertThat(world.log).doesNotContain("quiesce alpha", "cut beta");
+  }
+
+  private FailoverResult switchOver(String... overrides) throws InterruptedException {
+    return switchover()
+        .begin(
+            new SwitchoverOptions(
+                LivingWorld.options(cluster).plan(),
+                Set.of(overrides),
+                true,
+                SlotHandover.NONE,
+                PrimaryShutdown.NONE,
+                this));
+  }
+
+  @Override
+  public Optional<String> loginError(Node standby, Node source) {
+    return Optional.ofNullable(loginError);
+  }
+
+  @Override
+  public Optional<String> interruption() {
+    return Optional.ofNullable(interruption);
+  }
+}

@@ -1,0 +1,107 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.regions.api.inventory.Node;
+
+/** Lets one standby stream from another during a switchover. */
+record CascadeConnector(NodeSql sql, Time time) {
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(10);
+
+  private static final String CAPACITY_SQL =
+      """
+      select (select count(*) from pg_stat_replication) < current_setting('max_wal_senders')::int,
+             exists (select from pg_replication_slots where slot_name = %s and active)
+      """;
+
+  /**
+   * Unlike the receive position, {@code written_lsn} moves back while a segment is streamed again.
+   */
+  private static final String STREAMED_CONDITION =
+      """
+      exists (select from pg_stat_wal_receiver
+              where encode(convert_to(sender_host, 'UTF8'), 'hex') = '%s' and sender_port = %d
+                and greatest(written_lsn, receive_start_lsn) >= '%s') and %s\
+      """;
+
+  /**
+   * Examines the source first, so that a foreseeable failure does not interrupt the current stream.
+   */
+  boolean attach(Node standby, String upstream, Node source) throws NodeOperationException {
+    String conninfo =
+        PrimaryConninfoEditor.parseConninfo(standby, upstream)
+            .withStandby(source.replicationAddress())
+            .format();
+    String slot =
+        sql.run(standby, connection -> NodeSql.text(connection, "show primary_slot_name"));
+    try {
+      if (!sql.run(source, connection -> prepareSource(connection, slot))) {
+        return false;
+      }
+    } catch (NodeOperationException failure) {
+      if (PrimaryConninfoEditor.isSlotUnavailable(failure)) {
+        return false;
+      }
+      throw failure;
+    }
+    sql.run(standby, connection -> PrimaryConninfoEditor.setUpstream(connection, conninfo));
+    return true;
+  }
+
+  /** Returns false if another standby uses the slot. */
+  private static boolean prepareSource(Connection connection, String slot) throws SQLException {
+    boolean slotInUse =
+        NodeSql.roundTrip(
+            connection,
+            row -> {
+              if (!row.getBoolean(1)) {
+                throw new SQLException("all of its max_wal_senders are in use");
+              }
+              return row.getBoolean(2);
+            },
+            CAPACITY_SQL.formatted(Sql.literal(slot)));
+    if (!slot.isEmpty() && !slotInUse) {
+      JdbcReplicationSlots.ensureSlot(connection, slot);
+    }
+    return !slotInUse;
+  }
+
+  boolean awaitStream(
+      Node standby, Node source, Lsn position, boolean endConflicts, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    HostPort address = source.replicationAddress();
+    // The host is encoded, because a string literal could end the dollar-quoted wait.
+    String condition =
+        STREAMED_CONDITION.formatted(
+            HexFormat.of().formatHex(address.host().getBytes(StandardCharsets.UTF_8)),
+            address.port(),
+            position,
+            PrimaryConninfoEditor.CONNECTED_CONDITION);
+    String waitSql =
+        NodeSql.waitUntil(
+            condition,
+            PrimaryConninfoEditor.END_RETRY_WAIT_SQL
+                + (endConflicts ? ";\n" + JdbcNodeOperations.TERMINATE_CONFLICTS_SQL : ""));
+    long deadline = time.nanoTime() + timeout.toNanos();
+    while (!sql.run(
+        standby,
+        connection ->
+            NodeSql.roundTripWaiting(
+                connection, row -> row.getBoolean(1), List.of(), waitSql, "select " + condition))) {
+      if (time.nanoTime() - deadline >= 0) {
+        return false;
+      }
+      time.sleep(RETRY_INTERVAL);
+    }
+    return true;
+  }
+}
