@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The hosts and network of `./failover bench three-regions`. Region N is a network namespace with the address 10.0.N.2.
+# The hosts and network of `./failover bench three-regions` and `./failover bench switchover`.
+# Region N is a network namespace with the address 10.0.N.2.
 # The benchmark runs in the namespace that routes between them, so its clients also reach an isolated region.
 set -euo pipefail
 
@@ -7,14 +8,16 @@ script=$(readlink -f "$0")
 repository=${script%/modules/*}
 die() { echo "$*" >&2; exit 1; }
 
-# sandbox COMMAND...: runs the command in new namespaces. The host's network is unchanged, and no process outlives it.
+# sandbox FAILOVER bench NAME...: runs the command in new namespaces. The host's network is unchanged, and no process outlives it.
 if [ "$1" = sandbox ]; then
   PATH=$PATH:/usr/sbin:$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1)
-  for program in unshare ip nft openssl initdb etcd redis-server patroni; do
-    command -v $program >/dev/null || die "This benchmark needs $program on the PATH. On Debian 13, install:" \
-      "iproute2 nftables postgresql etcd-server redis-server patroni python3-etcd"
+  programs='etcd patroni' packages='etcd-server patroni python3-etcd'
+  [ "$4" != switchover ] || programs='ssh sshd' packages=openssh-server
+  for program in unshare ip nft openssl initdb redis-server $programs; do
+    command -v "$program" >/dev/null || die "This benchmark needs $program on the PATH. On Debian 13, install:" \
+      "iproute2 nftables postgresql redis-server $packages"
   done
-  [[ $(patroni --version) != 'patroni '[0-3].* ]] ||
+  [[ $4 == switchover || $(patroni --version) != 'patroni '[0-3].* ]] ||
     die "This benchmark needs Patroni 4 or newer. Install it with: pipx install 'patroni[etcd3,psycopg2-binary]'"
   export THREE_REGIONS=$repository/target/bench/three-regions
   mkdir -p "$repository/target/bench"
@@ -52,6 +55,18 @@ clone_node() {
 # conninfo CLUSTER PRIMARY_HOST STANDBY
 conninfo() { echo "host=$2 port=620$1 user=replicator password=$PGPASSWORD sslmode=require application_name=$3"; }
 
+# Bypasses ./failover, which would rebuild if a file changed during the run.
+start_instance() {
+  local launcher=$repository/modules/launcher/target
+  touch "$DATA/failover.conf"
+  FAILOVER_SECRET_KEY=$(printf %32s bench | base64) FAILOVER_INSTANCE=$region FAILOVER_INSTANCE_REGION=$region \
+    FAILOVER_HTTP_HOST='*' FAILOVER_HTTP_PORT=9080 FAILOVER_TUNING=small FAILOVER_CONF=$DATA PATH=$PATH:${script%/*} \
+    nice nsenter "--net=/run/netns/$region" "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED \
+    "-Dfailover.repository=$repository" -cp "$launcher/classes:$launcher/lib/*" org.failoverdashboard.launcher.Main \
+    serve --data "$DATA/instance" >>"$DATA/instance.log" 2>&1 &
+  echo $! >"$DATA/instance.pid"
+}
+
 case $1 in
   init)
     mount -t tmpfs tmpfs /run
@@ -72,7 +87,7 @@ case $1 in
     # This shell stays process 1, to reap killed servers.
     "${@:2}" || exit
     for n in 1 2 3; do "$script" kill $n 2>/dev/null; done
-    rm -rf "$THREE_REGIONS"/region?/{cluster?,patroni,etcd}
+    rm -rf "$THREE_REGIONS"/region?/{cluster?,patroni,etcd,control}
     ;;
   delay) # Routes the packets between regions through the benchmark's TUN device.
     ip link set delay txqueuelen 20000 up
@@ -85,7 +100,7 @@ case $1 in
     "${as_user[@]}" initdb -D "$DATA/cluster$2" -U postgres -A trust --no-sync
     printf '%s\n' "host all postgres all trust" "hostssl "{all,replication}" all all scram-sha-256" >"$DATA/cluster$2/pg_hba.conf"
     printf '%s\n' "listen_addresses = '*'" "port = 620$2" "unix_socket_directories = ''" "shared_buffers = 16MB" \
-      "wal_keep_size = 256MB" "ssl = on" "ssl_cert_file = '$THREE_REGIONS/node.crt'" \
+      "wal_keep_size = 256MB" "wal_log_hints = on" "ssl = on" "ssl_cert_file = '$THREE_REGIONS/node.crt'" \
       "ssl_key_file = '$THREE_REGIONS/node.key'" >>"$DATA/cluster$2/postgresql.conf"
     start_node "$2"
     psql -Xq -v ON_ERROR_STOP=1 -h "$HOST" -p "620$2" -f "$repository/modules/regions/src/main/sql/roles.sql" -f - <<SQL
@@ -113,19 +128,40 @@ SQL
     done >"$DATA/control-plane.pids"
     ;;
   stop-control-plane) xargs kill <"$DATA/control-plane.pids" ;;
-  start-instance) # Bypasses ./failover, which would rebuild if a file changed during the run.
-    launcher=$repository/modules/launcher/target
-    touch "$DATA/failover.conf"
+  start-instance)
     FAILOVER_DB_HOST=$HOSTS FAILOVER_DB_OWNER_USER=failover_owner \
       FAILOVER_REDIS_URL=sentinel://:$REDIS_PASSWORD@$HOSTS/failover \
-      FAILOVER_SECRET_KEY=$(printf %32s bench | base64) FAILOVER_INSTANCE=$region FAILOVER_INSTANCE_REGION=$region \
-      FAILOVER_HTTP_HOST='*' FAILOVER_HTTP_PORT=9080 FAILOVER_TUNING=small FAILOVER_CONF=$DATA \
-      PATH=$PATH:${script%/*} FAILOVER_REJOIN_COMMAND="three-regions.sh rejoin {node} {primary_host} {primary_port}" \
-      nice nsenter "--net=/run/netns/$region" "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED \
-      "-Dfailover.repository=$repository" -cp "$launcher/classes:$launcher/lib/*" org.failoverdashboard.launcher.Main \
-      serve --data "$DATA/instance" >>"$DATA/instance.log" 2>&1 &
-    echo $! >"$DATA/instance.pid"
+      FAILOVER_REJOIN_COMMAND="three-regions.sh rejoin {node} {primary_host} {primary_port}" start_instance
     ;;
+  start-single-instance)
+    "${as_user[@]}" initdb -D "$DATA/control" -U failover -A trust -E UTF8 --no-sync
+    "${as_user[@]}" pg_ctl -s -D "$DATA/control" -l "$DATA/control.log" -o "-k ''" start
+    "${as_user[@]}" createdb -h 127.0.0.1 -U failover failover
+    "${as_user[@]}" redis-server --daemonize yes --save '' --dir "$DATA"
+    FAILOVER_DB_HOST=127.0.0.1 FAILOVER_REDIS_URL=redis://127.0.0.1 \
+      FAILOVER_REJOIN_COMMAND="three-regions.sh ssh {node_host} {node} {primary_host} {primary_port} {script_options}" start_instance
+    ;;
+  use-cubic) ip -n "$region" route replace default via "10.0.$2.1" congctl cubic ;;
+  start-sshd) # Serves rejoin.sh for cluster 2.
+    if [ ! -e "$THREE_REGIONS/ssh" ]; then
+      ssh-keygen -q -t ed25519 -N '' -f "$THREE_REGIONS/ssh"
+      printf '%s\n' "root:x:0:0::$THREE_REGIONS:/bin/bash" "bench:x:65534:65534::$THREE_REGIONS:/bin/bash" >"$THREE_REGIONS/passwd"
+      mount --bind "$THREE_REGIONS/passwd" /etc/passwd
+      cp "$repository/modules/failover/src/main/bash/rejoin.sh" "$THREE_REGIONS/"
+    fi
+    printf '%s=%q\n' DATA "$DATA/cluster2" BIN "$(dirname "$(readlink -f "$(command -v initdb)")")" REWIND user=postgres \
+      REPLICATION "user=replicator password=$PGPASSWORD sslmode=require" >"$DATA/rejoin.conf"
+    "${as_user[@]}" "$(command -v sshd)" -f /dev/null -p 2222 -h "$THREE_REGIONS/ssh" -E "$DATA/sshd.log" -o PidFile=none -o StrictModes=no \
+      -o AuthorizedKeysFile=ssh.pub -o "SetEnv=\"FAILOVER_REJOIN_CONF=$DATA/rejoin.conf\""
+    ;;
+  ssh)
+    [[ ! -e $THREE_REGIONS/no-stop || $* != *-stop ]] || die "this scenario leaves the primary running"
+    exec ssh -q -F /dev/null -p 2222 -i "$THREE_REGIONS/ssh" -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null \
+      "bench@$2" bash rejoin.sh "${@:3}"
+    ;;
+  forbid-stop) touch "$THREE_REGIONS/no-stop" ;;
+  allow-stop) rm -f "$THREE_REGIONS/no-stop" ;;
+  enable-archiving) printf '%s\n' 'archive_mode = on' "archive_command = 'true'" >>"$DATA/cluster2/postgresql.conf" ;;
   suspend-instance)
     kill -STOP "$(cat "$DATA/instance.pid")"
     sleep 6

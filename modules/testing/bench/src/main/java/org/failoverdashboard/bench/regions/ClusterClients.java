@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
@@ -60,6 +61,22 @@ final class ClusterClients implements AutoCloseable {
     return commits.stream()
         .filter(commit -> commit.region() != region && commit.sentNanos() - sinceNanos > 0)
         .findFirst();
+  }
+
+  /**
+   * Returns the longest time between two acknowledgements, of which the later follows the given
+   * time.
+   */
+  static double longestGapSeconds(List<Commit> commits, long sinceNanos) {
+    return commits.stream()
+            .map(Commit::acknowledgedNanos)
+            .sorted()
+            .gather(Gatherers.windowSliding(2))
+            .filter(pair -> pair.getLast() - sinceNanos > 0)
+            .mapToLong(pair -> pair.getLast() - pair.getFirst())
+            .max()
+            .orElseThrow()
+        / 1e9;
   }
 
   boolean hasTwoStandbys() {

@@ -68,6 +68,26 @@ final class ReferenceDeployment {
     REGIONS.forEach(region -> run("create-cluster", region));
     REGIONS.forEach(region -> run("start-instance", region));
     awaitControlPlane();
+    importInventory(REGIONS, profile, 2);
+  }
+
+  /**
+   * Starts one instance with its control database in region 1, and one cluster whose hosts have the
+   * rejoin script.
+   */
+  void startSingleInstance(int cluster) {
+    run("start-single-instance", 1);
+    run("create-cluster", cluster);
+    REGIONS.forEach(region -> run("start-sshd", region));
+    await("the instance to be ready", () -> isReady(1));
+    importInventory(List.of(cluster), "balanced", 1);
+  }
+
+  DashboardClient firstInstance() {
+    return instances.getFirst();
+  }
+
+  private void importInventory(List<Integer> clusters, String profile, int requiredInstances) {
     StringBuilder yaml = new StringBuilder("regions:\n");
     for (int region : REGIONS) {
       yaml.append(
@@ -75,10 +95,10 @@ final class ReferenceDeployment {
               .formatted(region));
     }
     yaml.append("clusters:\n");
-    for (int cluster : REGIONS) {
+    for (int cluster : clusters) {
       yaml.append(
-          "- name: cluster%d\n  policy: {profile: %s, observers_required: 2, cool_down_ms: 0, synchronous_goal: region}\n  nodes:\n"
-              .formatted(cluster, profile));
+          "- name: cluster%d\n  policy: {profile: %s, observers_required: %d, cool_down_ms: 0, synchronous_goal: region}\n  nodes:\n"
+              .formatted(cluster, profile, requiredInstances));
       for (int region : REGIONS) {
         yaml.append(
             "  - {name: region%1$d, region: region%1$d, role: %2$s, host: %3$s, port: 620%4$d, user: failover, password: %5$s}\n"
