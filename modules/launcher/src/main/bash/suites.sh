@@ -69,6 +69,7 @@ install_prerequisites() {
       need_browser
       need "The documentation test" curl
       need "The test of host access" openssh-client ssh-keygen
+      need "The backup test" pgbouncer /usr/sbin/pgbouncer
       ;;
     access | pages | forms | operations)
       need_browser
