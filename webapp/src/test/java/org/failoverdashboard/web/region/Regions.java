@@ -102,6 +102,16 @@ public final class Regions {
         "nobody to leave any more",
         TIMEOUT,
         () -> !requestMove("return", next).body().path("detail").asText().contains("are leaving"));
+    // The lab queries its servers as a superuser, which would block the failback's switchovers.
+    Eventually.holds(
+        "the end of the failback",
+        TIMEOUT,
+        () ->
+            client()
+                .get("/api/v1/moves?kind=RETURN")
+                .path("items")
+                .valueStream()
+                .allMatch(move -> move.hasNonNull("ended_at")));
     for (LabCluster cluster : dashboard.lab().clusters()) {
       Eventually.holds(
           cluster.name() + " at home", TIMEOUT, () -> primaryRegion(cluster).equals(HOME_REGION));

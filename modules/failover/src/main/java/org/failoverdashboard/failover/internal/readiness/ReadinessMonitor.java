@@ -243,7 +243,23 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     return !runningChecks.contains(clusterId(observed))
         && isFullyProbed(observed)
         && !isFailoverImminent(observed)
-        && isOutdated(observed);
+        && (isOutdated(observed)
+            || (hasUnconfirmedBlocker(observed)
+                && latestResultWithin(FRESH_RESULT_AGE, observed).isEmpty()));
+  }
+
+  /**
+   * A blocker that only one check has found may be brief, such as a superuser's query. An
+   * evacuation would end its retries before the next periodic check. An unhealthy cluster is
+   * checked again when it recovers.
+   */
+  private boolean hasUnconfirmedBlocker(ClusterObserved observed) {
+    Known last = known.get(clusterId(observed));
+    return last != null
+        && last.whole()
+        && last.readiness().findings().stream()
+            .anyMatch(
+                it -> it.severity().forbidsSwitchover() && !containsFinding(last.reported(), it));
   }
 
   /** Returns whether the cluster has changed since its last check. */
@@ -406,7 +422,9 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     lock.lockInterruptibly();
     try {
       Optional<Readiness> freshResult = latestResultWithin(FRESH_RESULT_AGE, observed);
-      return freshResult.isPresent() && !isOutdated(observed) ? freshResult.get() : check(observed);
+      return freshResult.isPresent() && !isOutdated(observed) && !hasUnconfirmedBlocker(observed)
+          ? freshResult.get()
+          : check(observed);
     } finally {
       lock.unlock();
     }

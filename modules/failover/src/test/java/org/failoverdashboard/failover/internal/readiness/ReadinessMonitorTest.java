@@ -207,6 +207,54 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   }
 
   @Test
+  void clearsBriefBlockerBeforeNextPeriodicCheck() throws InterruptedException {
+    ClusterId cluster = findNewBlocker();
+    wrongPasswords.clear();
+
+    nanos += Duration.ofSeconds(4).toNanos();
+    monitor.checkDueClusters();
+
+    assertThat(monitor.cached(cluster).findings())
+        .extracting(Finding::check)
+        .doesNotContain("password-refused");
+  }
+
+  @Test
+  void operationDoesNotReuseUnconfirmedBlocker() throws InterruptedException {
+    findNewBlocker();
+    wrongPasswords.clear();
+
+    assertThat(monitor.checkNow(observeCluster()).findings())
+        .extracting(Finding::check)
+        .doesNotContain("password-refused");
+  }
+
+  @Test
+  void rechecksLastingBlockerOnlyOnce() throws InterruptedException {
+    findNewBlocker();
+    inspectedNodes.clear();
+    monitor.checkDueClusters();
+    assertThat(inspectedNodes).isEmpty();
+
+    for (int tick = 0; tick < 3; tick++) {
+      nanos += Duration.ofSeconds(4).toNanos();
+      monitor.checkDueClusters();
+    }
+
+    assertThat(inspectedNodes).containsExactlyInAnyOrder("alpha", "beta");
+  }
+
+  private ClusterId findNewBlocker() throws InterruptedException {
+    monitor.checkDueClusters();
+    nanos += Duration.ofSeconds(4).toNanos();
+    wrongPasswords.add("alpha");
+    assertThat(monitor.checkNow(observeCluster()).findings())
+        .extracting(Finding::check)
+        .contains("password-refused");
+    return observeCluster().observations().cluster().id();
+  }
+
+  @Test
   void dryRunReusesOnlyRecentReadinessResult() throws InterruptedException {
     monitor.checkNow(observeCluster());
     nanos += Duration.ofSeconds(4).toNanos();
