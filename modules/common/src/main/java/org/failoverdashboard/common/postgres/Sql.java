@@ -73,6 +73,25 @@ public final class Sql {
     }
   }
 
+  /**
+   * Executes a statement for each row without a round trip for each, and returns the row counts.
+   */
+  public static int[] updateAll(Connection connection, String sql, List<@Nullable Object[]> rows)
+      throws SQLException {
+    if (rows.isEmpty()) {
+      return new int[0];
+    }
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      for (@Nullable Object[] row : rows) {
+        bind(statement, row);
+        statement.addBatch();
+      }
+      return statement.executeBatch();
+    } catch (SQLException failure) {
+      throw withoutRows(failure);
+    }
+  }
+
   public static void each(
       Connection connection, String sql, RowConsumer rowConsumer, @Nullable Object... parameters)
       throws SQLException {

@@ -52,7 +52,10 @@ public enum Setting {
   DB_PASSWORD(SECRET, "", "Password of the runtime user"),
   DB_OWNER_USER(TEXT, "<the runtime user>", "Table owner"),
   DB_OWNER_PASSWORD(SECRET, "<the runtime user's>", "Password of the table owner"),
-  DB_CONNECTIONS(COUNT, "20", "Pool size per instance; the address check uses one more"),
+  DB_CONNECTIONS(
+      COUNT,
+      "20",
+      "Pool size per instance; failovers, the leader lease and the address check use up to seven more"),
   DB_PREPARE_THRESHOLD(COUNT, "5", "Executions before preparing; use 0 with transaction pooling"),
   DB_ADDRESS_CHECK_SECONDS(COUNT, "5", "How often to check for a new server; 0 disables"),
   DB_REGION(TEXT, "<detected>", "Region code of a control database that cannot move"),
@@ -89,6 +92,8 @@ public enum Setting {
   SECRETS_DIRECTORY(TEXT, "", "Directory of password files"),
   REJOIN_COMMAND(TEXT, "", "Rejoin command for nodes without host access"),
   REJOIN_LIMIT(DURATION, "PT4H", "Rejoin timeout"),
+  REJOIN_PARALLEL(
+      atLeast(1), "4", "Rejoins that run at once; clusters with blocked commits go first"),
   RESTART_COMMAND(TEXT, "", "Command that restarts a node"),
   RESTART_TIMEOUT(duration("PT1S", "PT4H"), "PT10M", "Timeout of the restart command"),
   FENCE_COMMAND(TEXT, "", "Command that fences a node"),

@@ -12,6 +12,7 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ReturnedPrimaries;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,13 @@ public final class ClusterDiagnoser {
     }
     List<NodeObservations> otherWriters = SuccessorDetector.otherWritableNodes(observations);
     String primaryName = primary.node().name();
+    if (!otherWriters.isEmpty() && ReturnedPrimaries.onlyAwaitFencing(observations)) {
+      return createDiagnosis(
+          Kind.TWO_PRIMARIES,
+          null,
+          "%s came back as a primary and is not fenced yet; it has no synchronous standby, so it cannot acknowledge commits; keep %s as the primary"
+              .formatted(joinNames(otherWriters), primaryName));
+    }
     Diagnosis diagnosis =
         primary.acceptsWrites() && !otherWriters.isEmpty()
             ? createDiagnosis(

@@ -49,7 +49,8 @@ public final class ClusterMonitor {
   /**
    * @param validUntilNanos until then, the passage of time cannot change the diagnosis
    */
-  private record Known(ClusterObservations seen, ClusterView view, long validUntilNanos) {}
+  private record Known(
+      ClusterObservations seen, ClusterView view, long atNanos, long validUntilNanos) {}
 
   /** Older observations are re-evaluated, because they may become stale and lag grows. */
   private static final Duration REEVALUATE_AFTER = Duration.ofMillis(1_500);
@@ -91,7 +92,10 @@ public final class ClusterMonitor {
     Diagnosis diagnosis = ClusterDiagnoser.diagnose(emptyObservations, time.nanoTime());
     this.known =
         new Known(
-            emptyObservations, buildView(emptyObservations, diagnosis, null), time.nanoTime());
+            emptyObservations,
+            buildView(emptyObservations, diagnosis, null),
+            time.nanoTime(),
+            time.nanoTime());
   }
 
   /**
@@ -232,7 +236,12 @@ public final class ClusterMonitor {
    * already updating them.
    */
   public void reevaluate() {
-    if (needsReevaluation(known.seen(), time.nanoTime()) && updateLock.tryLock()) {
+    long now = time.nanoTime();
+    boolean settled =
+        now - known.validUntilNanos() < 0
+            || known.view().diagnosis().kind() == Diagnosis.Kind.PRIMARY_DEAD;
+    boolean upToDate = settled && now - known.atNanos() < REEVALUATE_AFTER.toNanos();
+    if (!upToDate && needsReevaluation(known.seen(), now) && updateLock.tryLock()) {
       try {
         publishIfNeeded(known.seen(), known.view());
       } finally {
@@ -289,11 +298,25 @@ public final class ClusterMonitor {
   }
 
   /**
-   * Without waiting commits, a healthy cluster stays healthy until its primary's probe is stale.
+   * Like {@link #current}, but also reuses a recent diagnosis of a lost primary, which may lack the
+   * confirmation. For readers of the whole fleet, whose cost would otherwise peak in a region
+   * failure.
+   */
+  public ClusterObserved recent() {
+    Known snapshot = known;
+    return snapshot.view().diagnosis().kind().primaryLost()
+            && time.nanoTime() - snapshot.atNanos() < REEVALUATE_AFTER.toNanos()
+        ? new ClusterObserved(snapshot.seen(), snapshot.view().diagnosis())
+        : current();
+  }
+
+  /**
+   * Without waiting commits, a writable cluster keeps its diagnosis until its primary's probe is
+   * stale.
    */
   private static long validUntil(
       ClusterObservations observations, Diagnosis diagnosis, long nowNanos) {
-    if (diagnosis.kind() != Diagnosis.Kind.HEALTHY || observations.successor() != null) {
+    if (!diagnosis.kind().acceptsWrites() || observations.successor() != null) {
       return nowNanos;
     }
     return observations
@@ -324,7 +347,7 @@ public final class ClusterMonitor {
         SuccessorDetector.withSuccessor(newObservations, diagnosis.kind(), now);
     ClusterView before = known.view();
     ClusterView view = buildView(observations, diagnosis, before);
-    known = new Known(observations, view, validUntil(observations, diagnosis, now));
+    known = new Known(observations, view, now, validUntil(observations, diagnosis, now));
     // Timestamp after publishing, so that a reader of the previous view has an earlier time.
     var changed = new ClusterViewChanged(view, time.now(), time.nanoTime());
     monitoringListener.observed(new ClusterObserved(observations, diagnosis));

@@ -1,6 +1,8 @@
 package org.failoverdashboard.monitoring.domain;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -197,7 +199,7 @@ public final class KeepaliveRequester {
     while (isTemporaryValue(configuredTimeout)
         && !originalTimeouts.containsKey(standby.id())
         && time.nanoTime() - startNanos < timeout.multipliedBy(2).toNanos()) {
-      time.sleep(POLL_INTERVAL);
+      time.sleep(pollInterval());
       configuredTimeout = standbys.timeout(standby);
       if (standbys.probe(cluster, standby).filter(KeepaliveRequester::hasLostStream).isPresent()) {
         // A second check would only occupy the connection that the failover needs.
@@ -257,10 +259,18 @@ public final class KeepaliveRequester {
   }
 
   /** Times a probe for just after the timeout, because the failover is waiting for that result. */
-  private static Duration untilNextProbe(Duration untilDue) {
-    if (untilDue.abs().compareTo(POLL_INTERVAL) >= 0) {
+  private Duration untilNextProbe(Duration untilDue) {
+    if (untilDue.compareTo(POLL_INTERVAL) >= 0) {
+      return Collections.min(List.of(pollInterval(), untilDue));
+    }
+    if (untilDue.negated().compareTo(POLL_INTERVAL) >= 0) {
       return POLL_INTERVAL;
     }
     return untilDue.isPositive() ? untilDue.plus(DUE_PROBE_DELAY) : DUE_PROBE_DELAY;
+  }
+
+  /** The checks of a lost region share a thousand probes a second. */
+  private Duration pollInterval() {
+    return Duration.ofMillis(Math.clamp(requestedAtNanos.size(), POLL_INTERVAL.toMillis(), 1_000));
   }
 }

@@ -368,7 +368,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     }
     boolean allResponded = pendingProbes.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     if (!allResponded) {
-      reevaluate();
+      findMonitor(cluster).ifPresent(ClusterMonitor::reevaluate);
     }
   }
 
@@ -413,7 +413,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
       }
       return Optional.of(state);
     } catch (SQLException probeFailure) {
-      reevaluate();
+      findMonitor(cluster).ifPresent(ClusterMonitor::reevaluate);
       return Optional.empty();
     }
   }
@@ -433,7 +433,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
 
   @Override
   public List<ClusterObserved> all() {
-    return monitors.values().stream().map(ClusterMonitor::current).toList();
+    return monitors.values().stream().map(ClusterMonitor::recent).toList();
   }
 
   @Override

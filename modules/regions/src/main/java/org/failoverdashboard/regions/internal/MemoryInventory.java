@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.common.secrets.MissingSecretException;
+import org.failoverdashboard.common.threads.CoalescedAction;
 import org.failoverdashboard.regions.api.inventory.ClientRouting;
 import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -39,6 +40,9 @@ final class MemoryInventory implements Inventory {
   private final Runnable onChange;
   private final Object reloadLock = new Object();
 
+  /** A lost region causes a refresh and a change for each of its clusters. */
+  private final Runnable reload = new CoalescedAction(this::reloadNow);
+
   /** The revision of the last read; null before the first. */
   private @Nullable String loadedRevision;
 
@@ -66,7 +70,7 @@ final class MemoryInventory implements Inventory {
     this.source = source;
     this.passwords = passwords;
     this.tls = tls;
-    this.onChange = onChange;
+    this.onChange = new CoalescedAction(onChange);
   }
 
   @Override
@@ -163,9 +167,12 @@ final class MemoryInventory implements Inventory {
 
   @Override
   public void refresh() {
-    if (!database.migrated()) {
-      return;
+    if (database.migrated()) {
+      reload.run();
     }
+  }
+
+  private void reloadNow() {
     // Reads are serialized, so that a slow one cannot overwrite a newer result.
     synchronized (reloadLock) {
       try {

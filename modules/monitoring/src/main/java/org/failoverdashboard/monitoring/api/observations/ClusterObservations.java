@@ -1,6 +1,7 @@
 package org.failoverdashboard.monitoring.api.observations;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -138,7 +139,8 @@ public record ClusterObservations(
 
   /** The published primary; empty when the cluster has none. */
   public Optional<NodeObservations> primary() {
-    return Optional.ofNullable(cluster.primary()).flatMap(this::node);
+    NodeId primary = cluster.primary();
+    return primary == null ? Optional.empty() : node(primary);
   }
 
   /** Whether every node has been probed, successfully or not. */
@@ -148,9 +150,14 @@ public record ClusterObservations(
 
   /** Every node but the published primary. */
   public List<NodeObservations> others() {
-    return nodes.stream()
-        .filter(observed -> !observed.node().id().equals(cluster.primary()))
-        .toList();
+    // A plain loop, for the same reason as in node().
+    List<NodeObservations> others = new ArrayList<>(nodes.size());
+    for (NodeObservations observed : nodes) {
+      if (!observed.node().id().equals(cluster.primary())) {
+        others.add(observed);
+      }
+    }
+    return others;
   }
 
   /**

@@ -1,6 +1,7 @@
 package org.failoverdashboard.monitoring.api.observations;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -93,7 +94,14 @@ public final class SuccessorDetector {
 
   /** Returns the writable nodes other than the published primary. */
   public static List<NodeObservations> otherWritableNodes(ClusterObservations observations) {
-    return observations.others().stream().filter(NodeObservations::acceptsWrites).toList();
+    // A plain loop, because this runs several times for each probe.
+    List<NodeObservations> writers = new ArrayList<>();
+    for (NodeObservations node : observations.others()) {
+      if (node.acceptsWrites()) {
+        writers.add(node);
+      }
+    }
+    return writers;
   }
 
   /**

@@ -2,6 +2,8 @@ package org.failoverdashboard.monitoring.api.observations;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
@@ -25,11 +27,23 @@ public record SynchronousSetting(int needed, List<String> names) {
 
   private static final String WILDCARD = "*";
 
+  /** Each decision reads the setting several times. */
+  private static final Map<String, SynchronousSetting> PARSED = new ConcurrentHashMap<>();
+
+  private static final int MAX_PARSED = 10_000;
+
   public SynchronousSetting {
     names = List.copyOf(names);
   }
 
   public static SynchronousSetting of(String setting) {
+    if (PARSED.size() > MAX_PARSED) {
+      PARSED.clear();
+    }
+    return PARSED.computeIfAbsent(setting, SynchronousSetting::parse);
+  }
+
+  private static SynchronousSetting parse(String setting) {
     String text = setting.strip();
     if (text.isEmpty()) {
       return new SynchronousSetting(0, List.of());

@@ -2,9 +2,10 @@ package org.failoverdashboard.monitoring.internal.redis;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.redisson.api.BatchOptions;
-import org.redisson.api.BatchOptions.ExecutionMode;
 import org.redisson.api.RBatch;
 import org.redisson.api.RScoredSortedSetAsync;
 import org.redisson.api.RedissonClient;
@@ -24,14 +25,16 @@ import org.redisson.client.codec.StringCodec;
  *       inventory, so that the others refresh it.
  * </ul>
  *
- * <p>The cluster id is the hash tag, so that in Redis Cluster all its keys share a slot and can be
- * written in one transaction.
+ * <p>The cluster id is the hash tag, so that in Redis Cluster all its keys share a slot.
  */
 final class RedisKeyLayout {
   static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
   static final String CHANGES_TOPIC = "failover:changes";
   static final String INVENTORY_TOPIC = "failover:inventory";
   static final String POLLS_TOPIC = "failover:polls";
+
+  /** TCP needs several round trips to send a full pipeline to another region. */
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(2);
 
   private RedisKeyLayout() {}
 
@@ -44,22 +47,28 @@ final class RedisKeyLayout {
   }
 
   /**
-   * Stores and publishes a view atomically.
+   * Stores and publishes the views in one pipeline.
    *
    * @throws org.redisson.client.RedisException if Redis does not respond in time
    */
-  static void write(RedissonClient redis, SharedViewMessage document) {
+  static void write(RedissonClient redis, List<SharedViewMessage> documents) {
+    RBatch batch =
+        redis.createBatch(
+            BatchOptions.defaults()
+                .responseTimeout(WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+    documents.forEach(document -> addView(batch, document));
+    batch.execute();
+  }
+
+  private static void addView(RBatch batch, SharedViewMessage document) {
     ClusterId cluster = document.view().id();
     String json = document.toJson();
-    RBatch batch =
-        redis.createBatch(BatchOptions.defaults().executionMode(ExecutionMode.IN_MEMORY_ATOMIC));
     var _ =
         batch
             .<String>getBucket(viewKey(cluster, document.observer()), StringCodec.INSTANCE)
             .setAsync(json, TIME_TO_LIVE);
     addInstance(batch, cluster, document.observer(), document.at());
     var _ = batch.getTopic(CHANGES_TOPIC, StringCodec.INSTANCE).publishAsync(json);
-    batch.execute();
   }
 
   private static void addInstance(

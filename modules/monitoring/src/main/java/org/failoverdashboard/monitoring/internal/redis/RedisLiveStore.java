@@ -3,6 +3,8 @@ package org.failoverdashboard.monitoring.internal.redis;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -10,6 +12,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
@@ -31,6 +34,7 @@ import org.redisson.client.codec.StringCodec;
  */
 public final class RedisLiveStore implements RedisHealth, PollChannel, AutoCloseable {
   private static final Logger LOG = System.getLogger(RedisLiveStore.class.getName());
+  private static final int VIEWS_PER_WRITE = 100;
   private static final Duration PING_TIMEOUT = Duration.ofMillis(300);
   private static final Duration PING_CACHE_TTL = Duration.ofSeconds(1);
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(500);
@@ -50,6 +54,7 @@ public final class RedisLiveStore implements RedisHealth, PollChannel, AutoClose
   private final ViewWriteQueue viewWriteQueue = new ViewWriteQueue();
   private final Thread writerThread;
   private final AtomicBoolean subscribed = new AtomicBoolean();
+  private final AtomicInteger unpublishedEdits = new AtomicInteger();
   private volatile boolean connected;
   private volatile boolean closed;
   private volatile Consumer<String> pollListener = _ -> {};
@@ -142,12 +147,23 @@ public final class RedisLiveStore implements RedisHealth, PollChannel, AutoClose
 
   /** Notifies the other instances of an inventory edit, without blocking. */
   void publishInventoryEdit() {
-    publish(RedisKeyLayout.INVENTORY_TOPIC, monitoring.instanceName());
+    // Each failover is an edit. Those that arrive during a message share the next one.
+    if (unpublishedEdits.getAndIncrement() == 0) {
+      threads.newThread(this::publishEdits).start();
+    }
+  }
+
+  private void publishEdits() {
+    for (int edits = unpublishedEdits.get();
+        edits > 0;
+        edits = unpublishedEdits.addAndGet(-edits)) {
+      publish(RedisKeyLayout.INVENTORY_TOPIC, monitoring.instanceName());
+    }
   }
 
   @Override
   public void publishPolls(String message) {
-    publish(RedisKeyLayout.POLLS_TOPIC, message);
+    threads.newThread(() -> publish(RedisKeyLayout.POLLS_TOPIC, message)).start();
   }
 
   @Override
@@ -156,15 +172,11 @@ public final class RedisLiveStore implements RedisHealth, PollChannel, AutoClose
   }
 
   private void publish(String topic, String message) {
-    threads
-        .newThread(() -> {
-          try {
-            redis.getTopic(topic, StringCodec.INSTANCE).publish(message);
-          } catch (RuntimeException failure) {
-            LOG.log(Level.DEBUG, "Cannot publish to " + topic, failure);
-          }
-        })
-        .start();
+    try {
+      redis.getTopic(topic, StringCodec.INSTANCE).publish(message);
+    } catch (RuntimeException failure) {
+      LOG.log(Level.DEBUG, "Cannot publish to " + topic, failure);
+    }
   }
 
   @Override
@@ -213,27 +225,32 @@ public final class RedisLiveStore implements RedisHealth, PollChannel, AutoClose
   private void runWriteLoop() {
     try {
       while (!Thread.currentThread().isInterrupted()) {
-        writeView(viewWriteQueue.take());
+        writeViews(viewWriteQueue.takeUpTo(VIEWS_PER_WRITE));
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void writeView(ClusterView view) throws InterruptedException {
-    var observation = monitoring.cluster(view.id()).orElse(null);
-    if (observation == null) {
-      return;
-    }
+  private void writeViews(List<ClusterView> views) throws InterruptedException {
     try {
-      RedisKeyLayout.write(
-          redis,
-          SharedViewMessage.create(
-              monitoring.instanceName(),
-              view,
-              observation.observations(),
-              time.nanoTime(),
-              time.now()));
+      List<SharedViewMessage> messages = new ArrayList<>();
+      for (ClusterView view : views) {
+        monitoring
+            .cluster(view.id())
+            .ifPresent(it ->
+                messages.add(
+                    SharedViewMessage.create(
+                        monitoring.instanceName(),
+                        view,
+                        it.observations(),
+                        time.nanoTime(),
+                        time.now())));
+      }
+      if (messages.isEmpty()) {
+        return;
+      }
+      RedisKeyLayout.write(redis, messages);
       logAvailabilityChange(false, "");
     } catch (RuntimeException failure) {
       if (closed) {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.monitoring.internal.redis;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -55,6 +56,15 @@ final class ViewWriteQueue {
       viewsToRenew.put(view.id(), view);
       notifyAll();
     }
+  }
+
+  /** Waits for a view, and removes up to this many. */
+  synchronized List<ClusterView> takeUpTo(int limit) throws InterruptedException {
+    List<ClusterView> views = new ArrayList<>();
+    do {
+      views.add(take());
+    } while (views.size() < limit && !(changedViews.isEmpty() && viewsToRenew.isEmpty()));
+    return views;
   }
 
   /** Waits until there is a view, and takes it out. */
