@@ -82,7 +82,9 @@ class OutageMetrics {
 
   void onIncidentChanged(@Observes IncidentChanged changed) {
     Incident incident = changed.incident();
-    if (incident.phases().isEmpty() || incident.phases().getLast().at().isBefore(startedAt)) {
+    if (incident.merged() != null
+        || incident.phases().isEmpty()
+        || incident.phases().getLast().at().isBefore(startedAt)) {
       return;
     }
     outcome(incident)

@@ -36,5 +36,13 @@ public enum IncidentPhase {
   /** The failover is blocked and needs an operator. The event gives the reason. */
   BLOCKED,
   /** The cluster was deleted during the incident. Later events do not reopen it. */
-  CLOSED
+  CLOSED;
+
+  /** The event type of a {@link #SUSPECTED} phase that reopens a recovered incident. */
+  public static final String RELAPSE_TYPE = "incident.relapsed";
+
+  /**
+   * Set in the events of an instance that was not the leader, so that it knew only its own view.
+   */
+  public static final String ISOLATED_FIELD = "isolated";
 }

@@ -29,6 +29,7 @@ import org.failoverdashboard.history.api.incidents.IncidentNoteService;
 import org.failoverdashboard.history.api.incidents.IncidentReportService;
 import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
+import org.failoverdashboard.history.domain.events.StateChangeFilter;
 import org.failoverdashboard.history.internal.audit.JdbcAuditLog;
 import org.failoverdashboard.history.internal.charts.ChartReader;
 import org.failoverdashboard.history.internal.charts.ReplicaRoutingDataSource;
@@ -64,8 +65,19 @@ class HistoryBeans {
   /** Records an event after its transaction commits, or immediately if there is no transaction. */
   void onEvent(
       @Observes(during = TransactionPhase.AFTER_SUCCESS) DomainEvent event,
+      StateChangeFilter stateChanges,
       EventRecorder recorder) {
-    recorder.record(CurrentRequest.correlate(event));
+    stateChanges.offer(CurrentRequest.correlate(event), recorder::record);
+  }
+
+  void onRecorded(@Observes RecordedEvent recorded, StateChangeFilter stateChanges) {
+    stateChanges.recorded(recorded.event());
+  }
+
+  @Produces
+  @Singleton
+  StateChangeFilter stateChanges() {
+    return new StateChangeFilter();
   }
 
   void onViewChanged(@Observes ClusterViewChanged changed, ClusterViewRecorder recorder) {

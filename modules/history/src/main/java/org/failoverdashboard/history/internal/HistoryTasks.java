@@ -15,7 +15,9 @@ import org.failoverdashboard.common.tasks.PeriodicTask.Step;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.history.domain.charts.NodeSampler;
+import org.failoverdashboard.history.domain.events.StateChangeFilter;
 import org.failoverdashboard.history.internal.charts.ReplicaRoutingDataSource;
+import org.failoverdashboard.history.internal.events.EventRecorder;
 import org.failoverdashboard.history.internal.events.JdbcEventStore;
 import org.failoverdashboard.history.internal.incidents.ProtectionTracker;
 import org.failoverdashboard.history.internal.playback.ClusterViewRecorder;
@@ -34,6 +36,8 @@ class HistoryTasks {
   @Inject private LiveClusterViews live;
   @Inject private MonitoringService monitoring;
   @Inject private ClusterViewRecorder views;
+  @Inject private StateChangeFilter stateChanges;
+  @Inject private EventRecorder recorder;
   @Inject private SampleQueue queue;
   @Inject private SampleMaintenance maintenance;
   @Inject private JdbcEventStore store;
@@ -74,6 +78,7 @@ class HistoryTasks {
         sampler.take(
             live.clusters(), cluster -> monitoring.commitTime(cluster, nanos), time.now(), nanos));
     views.catchUp();
+    stateChanges.update(instances.all(), time.now(), recorder::record);
   }
 
   private void checkProtection() throws SQLException {

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *     use led to the primary; null if it was not measured
  * @param expectedOutageMs the write downtime that the plan of a switchover predicted; otherwise
  *     null
+ * @param merged null unless this record is only evidence, which lists and statistics omit
  */
 public record Incident(
     UUID id,
@@ -53,7 +54,8 @@ public record Incident(
     boolean lossUnreviewed,
     @Nullable LossReview lossReview,
     @Nullable Long clientOutageMs,
-    @Nullable Long expectedOutageMs) {
+    @Nullable Long expectedOutageMs,
+    @Nullable Merge merged) {
 
   /** Creates an incident that awaits neither protection nor a loss review. */
   public Incident(
@@ -90,6 +92,7 @@ public record Incident(
         region,
         false,
         false,
+        null,
         null,
         null,
         null);
@@ -132,6 +135,13 @@ public record Incident(
   /** A user's conclusion about the incident's data loss. */
   public record LossReview(Actor by, Instant at, String note) {}
 
+  /**
+   * Why an instance's record is not an incident of its own.
+   *
+   * @param into the incident of the same outage; null if the leader instance recorded none
+   */
+  public record Merge(@Nullable UUID into, Instant at, String reason) {}
+
   public enum Kind {
     /** The primary was lost. */
     FAILOVER,
@@ -153,7 +163,7 @@ public record Incident(
     BLOCKED,
     /** A switchover was rolled back, and the primary accepts writes again. */
     RESTORED,
-    /** Its cluster was deleted before it ended. */
+    /** Its cluster was deleted, or it was merged, before it ended. */
     CLOSED
   }
 

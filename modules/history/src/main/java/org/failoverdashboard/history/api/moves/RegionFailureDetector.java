@@ -64,8 +64,7 @@ public final class RegionFailureDetector {
   /**
    * One region failure.
    *
-   * @param incidents all related incidents; without the control database each instance records its
-   *     own
+   * @param incidents all related incidents; in earlier releases an isolated instance kept its own
    */
   public record Loss(RegionMove move, List<Incident> incidents) {
     public Loss {

@@ -16,6 +16,7 @@ import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.history.api.charts.ChartAnnotation;
 import org.failoverdashboard.history.api.charts.ChartAnnotation.Kind;
+import org.failoverdashboard.history.domain.incidents.MergeEvents;
 import org.jspecify.annotations.Nullable;
 
 /** Derives chart annotations from a cluster's events, with one per incident or restart. */
@@ -32,6 +33,7 @@ public final class ChartAnnotations {
   public static final Set<String> EVENT_TYPES =
       Set.of(
           SUSPECTED_TYPE,
+          MergeEvents.TYPE,
           REQUESTED_TYPE,
           PROMOTED_TYPE,
           STATE_CHANGED_TYPE,
@@ -57,8 +59,11 @@ public final class ChartAnnotations {
     events.stream()
         .filter(event -> event.incident() != null && !event.type().equals(STATE_CHANGED_TYPE))
         .collect(groupingBy(DomainEvent::incident, LinkedHashMap::new, toList()))
-        .forEach((incident, incidentEvents) ->
-            annotations.add(annotateIncident(incident, incidentEvents)));
+        .forEach((incident, incidentEvents) -> {
+          if (!incidentEvents.getLast().type().equals(MergeEvents.TYPE)) {
+            annotations.add(annotateIncident(incident, incidentEvents));
+          }
+        });
     events.stream().flatMap(event -> annotateSuspensions(event).stream()).forEach(annotations::add);
     annotations.sort(Comparator.comparing(ChartAnnotation::at));
     return annotations;

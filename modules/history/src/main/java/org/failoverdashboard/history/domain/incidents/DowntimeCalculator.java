@@ -2,8 +2,10 @@ package org.failoverdashboard.history.domain.incidents;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.domain.incidents.TimeRanges.Range;
@@ -20,16 +22,43 @@ final class DowntimeCalculator {
    */
   static Duration totalDowntime(List<Incident> incidents, TimeRanges monitoredRanges, Instant now) {
     List<Range> outageRanges =
-        incidents.stream().flatMap(incident -> outageRange(incident, now).stream()).toList();
+        incidents.stream()
+            .flatMap(incident ->
+                Stream.concat(
+                    beforeRelapses(incident).stream(), outageRange(incident, now).stream()))
+            .toList();
     return new TimeRanges(outageRanges).intersect(monitoredRanges).length();
   }
 
-  /** Returns empty for a switchover that has not blocked writes. */
+  /** Returns the outages that a relapse followed. The time between them is no downtime. */
+  private static List<Range> beforeRelapses(Incident incident) {
+    List<Range> ranges = new ArrayList<>();
+    Instant from = incident.startedAt();
+    Incident.Phase previous = null;
+    for (Incident.Phase phase : incident.phases()) {
+      if (previous != null && phase.phase() == IncidentPhase.SUSPECTED) {
+        ranges.add(new Range(from, max(from, previous.at())));
+        from = phase.at();
+      }
+      previous = phase;
+    }
+    return ranges;
+  }
+
+  private static Instant lastOutageStart(Incident incident) {
+    return incident.phases().stream()
+        .skip(1)
+        .filter(phase -> phase.phase() == IncidentPhase.SUSPECTED)
+        .map(Incident.Phase::at)
+        .reduce(incident.startedAt(), DowntimeCalculator::max);
+  }
+
+  /** Returns the last outage; empty for a switchover that has not blocked writes. */
   static Optional<Range> outageRange(Incident incident, Instant now) {
     Optional<Instant> startedAt =
         isPlanned(incident)
             ? incident.reached(IncidentPhase.QUIESCED)
-            : Optional.of(incident.startedAt());
+            : Optional.of(lastOutageStart(incident));
     return startedAt.map(from -> new Range(from, max(from, outageEnd(incident, from, now))));
   }
 

@@ -115,9 +115,11 @@ public final class IncidentEventCache {
     return Optional.ofNullable(newestFirst.get(incidentId)).flatMap(IncidentEventCache::project);
   }
 
+  /** Omits merged incidents. */
   public List<Incident> newestFirst() {
     return newestFirst.values().stream()
         .flatMap(incidentEvents -> project(incidentEvents).stream())
+        .filter(incident -> incident.merged() == null)
         .toList();
   }
 

@@ -2,6 +2,7 @@ package org.failoverdashboard.history.domain.incidents;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -71,6 +72,7 @@ public final class IncidentProjection {
         || (event.incident() != null
             && (event.type().equals(ASSIGNED_TYPE)
                 || ClosureEvents.includes(event)
+                || event.type().equals(MergeEvents.TYPE)
                 || event.type().equals(ClientOutage.EVENT_TYPE)));
   }
 
@@ -80,13 +82,30 @@ public final class IncidentProjection {
    * @param events of one incident, in chronological order
    */
   public static Optional<Incident> project(List<DomainEvent> events) {
-    List<Step> steps = events.stream().flatMap(event -> toStep(event).stream()).toList();
+    List<Step> steps = steps(events);
     UUID id = steps.isEmpty() ? null : steps.getFirst().event().incident();
     return id == null ? Optional.empty() : Optional.of(toIncident(id, steps, events));
   }
 
+  /** A former leader instance cannot reopen an incident that ended while it was isolated. */
+  private static List<Step> steps(List<DomainEvent> events) {
+    List<Step> steps = new ArrayList<>();
+    for (DomainEvent event : events) {
+      boolean outdated =
+          MergeEvents.isIsolated(event)
+              && !event.type().equals(IncidentPhase.RELAPSE_TYPE)
+              && !steps.isEmpty()
+              && hasEnded(stateAfter(decisiveStep(steps).phase()));
+      toStep(event).filter(_ -> !outdated).ifPresent(steps::add);
+    }
+    return steps;
+  }
+
   private static Optional<Step> toStep(DomainEvent event) {
-    IncidentPhase phase = PHASES_BY_EVENT_TYPE.get(event.type());
+    IncidentPhase phase =
+        event.type().equals(IncidentPhase.RELAPSE_TYPE)
+            ? IncidentPhase.SUSPECTED
+            : PHASES_BY_EVENT_TYPE.get(event.type());
     return phase == null || event.incident() == null
         ? Optional.empty()
         : Optional.of(new Step(phase, event));
@@ -110,6 +129,12 @@ public final class IncidentProjection {
     Step decisiveStep = decisiveStep(steps);
     Instant startedAt = startedAt(steps.getFirst());
     State state = incidentState(decisiveStep, promotedStep.isPresent());
+    Instant endedAt = hasEnded(state) ? decisiveStep.event().at() : null;
+    Incident.Merge merge = MergeEvents.merge(events).orElse(null);
+    if (merge != null && endedAt == null) {
+      state = State.CLOSED;
+      endedAt = merge.at();
+    }
     Kind kind = incidentKind(startStep, lastStep(steps, IncidentPhase.CONFIRMED).isPresent());
     Optional<String> replacement = ClosureEvents.replacement(events);
     Optional<LossReview> review = ClosureEvents.lossReview(events);
@@ -119,7 +144,7 @@ public final class IncidentProjection {
         kind,
         state,
         startedAt,
-        hasEnded(state) ? decisiveStep.event().at() : null,
+        endedAt,
         startStep.map(step -> step.textField("primary")).orElse(null),
         // A promoted node may have died, and another one have taken its place.
         lastStep(steps, IncidentPhase.PUBLISHED)
@@ -144,7 +169,8 @@ public final class IncidentProjection {
         ClientOutage.recorded(events).orElse(null),
         lastStep(steps, IncidentPhase.ORDERED)
             .map(step -> step.numberField("expected_outage_ms"))
-            .orElse(null));
+            .orElse(null),
+        merge);
   }
 
   /**
@@ -193,6 +219,7 @@ public final class IncidentProjection {
             .filter(step -> step.phase() == IncidentPhase.QUIESCED)
             .map(step -> step.event().at())
             .findFirst()
+            .or(() -> lastStep(steps, IncidentPhase.SUSPECTED).map(step -> step.event().at()))
             .orElse(startedAt);
     return Math.max(0, Duration.between(outageStart, writableStep.event().at()).toMillis());
   }

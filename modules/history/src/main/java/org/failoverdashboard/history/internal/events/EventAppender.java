@@ -68,6 +68,19 @@ public final class EventAppender {
     Transactions.run(controlDatabase, connection -> append(connection, events));
   }
 
+  /** Appends the events together with the merges of incidents that they cause. */
+  void append(List<EventContent> events, IncidentMerger merger) throws SQLException {
+    Transactions.run(
+        controlDatabase,
+        connection -> {
+          append(connection, events);
+          List<EventContent> merges = merger.mergesAfter(connection, events);
+          if (!merges.isEmpty()) {
+            insert(connection, merges);
+          }
+        });
+  }
+
   /** Returns the stream version to pass to {@link #append(DomainEvent, long)}. */
   public long version(String stream) throws SQLException {
     return Transactions.call(controlDatabase, connection -> currentVersion(connection, stream));

@@ -273,10 +273,12 @@ public final class EventReader {
     return read(
         SELECT_SQL
             + """
-            where incident in (select incident from event
+            where incident in (select incident from (
+                               select incident from event
                                 where type in ('incident.suspected', 'incident.ordered') and incident < ?
                                   and stream = any(?::text[])
-                                order by incident desc limit ?)
+                                order by incident desc offset 0) begun
+                                where not incident_is_merged(incident) order by incident desc limit ?)
             order by position\
             """,
         before,
@@ -294,9 +296,11 @@ public final class EventReader {
     return read(
         SELECT_SQL
             + """
-            where incident in (select incident from event
+            where incident in (select incident from (
+                               select incident from event
                                 where type in ('incident.suspected', 'incident.ordered') and incident < ?
-                                order by incident desc limit ?)
+                                order by incident desc offset 0) begun
+                                where not incident_is_merged(incident) order by incident desc limit ?)
             order by position\
             """,
         before,

@@ -17,6 +17,7 @@ import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.PurgedEvents;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
+import org.failoverdashboard.history.domain.incidents.MergeEvents;
 
 /**
  * Loads recent events into memory at startup, then polls for events appended by any instance. Used
@@ -66,6 +67,10 @@ public final class EventStorePoller {
     Optional<Instant> purgedBefore = Optional.empty();
     do {
       eventPage = reader.after(lastEventPosition, PAGE_SIZE);
+      // Listeners must not take an incident for real that was merged when it was stored.
+      eventPage.stream()
+          .filter(event -> event.content().type().equals(MergeEvents.TYPE))
+          .forEach(event -> recent.applyToIncident(event.content().toDomainEvent()));
       for (StoredEvent event : eventPage) {
         lastEventPosition = event.position();
         cacheEvent(event, localEventIds.contains(event.content().id()));

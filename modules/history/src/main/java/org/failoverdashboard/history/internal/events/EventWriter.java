@@ -44,6 +44,7 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
 
   private final EventQueue queue;
   private final EventAppender appender;
+  private final IncidentMerger merger;
   private final EventStorePoller poller;
   private final ControlDatabase database;
   private final EventJournal journal;
@@ -71,6 +72,7 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
       Time time) {
     this.queue = queue;
     this.appender = appender;
+    this.merger = new IncidentMerger(time);
     this.poller = poller;
     this.database = database;
     this.journal = journal;
@@ -203,7 +205,7 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
       return;
     }
     try {
-      appender.append(events);
+      appender.append(events, merger);
     } catch (SQLException e) {
       if (!SqlErrors.isInvalidData(e)) {
         throw e;

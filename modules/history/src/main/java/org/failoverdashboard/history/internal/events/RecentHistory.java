@@ -57,7 +57,11 @@ public final class RecentHistory {
     }
     cacheEvent(event);
     listener.recorded(event);
-    incidentCache.add(event.event()).ifPresent(listener::changed);
+    applyToIncident(event.event());
+  }
+
+  synchronized void applyToIncident(DomainEvent event) {
+    incidentCache.add(event).ifPresent(listener::changed);
   }
 
   /** An event from here was written: its place in the store is known now. */
