@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param usual the primary's baseline latency for this hour; null if unknown
  * @param commit the commit latency of the last write probe; null if unknown
  * @param unreviewedLosses incidents of any age that await a loss review, newest first
+ * @param fencingOnTime whether a returned primary that cannot commit is about to be fenced
  */
 public record ClusterAlertFacts(
     ClusterView view,
@@ -32,7 +33,18 @@ public record ClusterAlertFacts(
     List<Incident> incidents,
     @Nullable LatencyBaseline usual,
     @Nullable Duration commit,
-    List<Incident> unreviewedLosses) {
+    List<Incident> unreviewedLosses,
+    boolean fencingOnTime) {
+  /** Creates the facts of a cluster without a returned primary. */
+  public ClusterAlertFacts(
+      ClusterView view,
+      @Nullable Readiness readiness,
+      List<Incident> incidents,
+      @Nullable LatencyBaseline usual,
+      @Nullable Duration commit,
+      List<Incident> unreviewedLosses) {
+    this(view, readiness, incidents, usual, commit, unreviewedLosses, false);
+  }
 
   public ClusterAlertFacts {
     incidents = List.copyOf(incidents);

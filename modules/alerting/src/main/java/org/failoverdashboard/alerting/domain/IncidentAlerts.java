@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -42,23 +43,20 @@ public final class IncidentAlerts {
   /** Most failovers finish within this time and then raise only a warning. */
   private static final Duration FAILOVER_GRACE_PERIOD = Duration.ofMillis(500);
 
+  /** The region-lost alert covers the failovers of a region that finish within this time. */
+  private static final Duration REGION_FAILOVER_TIME = Duration.ofSeconds(20);
+
   static final List<AlertRule> RULES =
       List.of(
           new AlertRule(
               "primary-lost",
               CRITICAL,
               FAILOVER_GRACE_PERIOD,
-              "a primary failure is confirmed and no node accepts writes",
+              "a primary failure is confirmed and no node accepts writes; in a lost region, only after 20 s",
               "the cluster accepts writes again",
               "Follow the failover on the cluster page. If it is blocked, the"
                   + " failover-refused alert gives the reason.",
-              matchIncidents(
-                  cluster -> !hasTwoPrimaries(cluster) && !commitsResumed(cluster),
-                  incident ->
-                      isOpen(incident) && lostAt(incident).isPresent() && incident.rtoMs() == null,
-                  incident ->
-                      "Primary %s has failed and the cluster does not accept writes"
-                          .formatted(incident.oldPrimary()))),
+              IncidentAlerts::matchLostPrimaries),
           new AlertRule(
               "failover-refused",
               CRITICAL,
@@ -121,6 +119,21 @@ public final class IncidentAlerts {
                   IncidentAlerts::failoverSummary)));
 
   private IncidentAlerts() {}
+
+  private static Stream<AlertMatch> matchLostPrimaries(AlertFacts facts) {
+    Set<String> lostRegions = RegionAlerts.lostRegionCodes(facts);
+    return matchIncidents(
+            cluster -> !hasTwoPrimaries(cluster) && !commitsResumed(cluster),
+            incident ->
+                isOpen(incident) && lostAt(incident).isPresent() && incident.rtoMs() == null,
+            incident ->
+                "Primary %s has failed and the cluster does not accept writes"
+                    .formatted(incident.oldPrimary()))
+        .apply(facts)
+        .filter(match ->
+            !lostRegions.contains(match.region())
+                || match.hasLasted(REGION_FAILOVER_TIME, facts.at()));
+  }
 
   /** Split brain also blocks an incident, but clients can write, and it has its own alert. */
   private static boolean hasTwoPrimaries(ClusterAlertFacts cluster) {

@@ -32,7 +32,11 @@ final class InstanceAlerts {
                       .map(instance ->
                           AlertMatch.withoutCluster(
                               "observer " + instance.name(),
-                              null,
+
+                              // The notification of a lost region covers its instances.
+                              RegionAlerts.lostRegionCodes(facts).contains(instance.region())
+                                  ? instance.region()
+                                  : null,
                               "Failover Dashboard instance %s is unresponsive"
                                   .formatted(instance.name())))),
           new AlertRule(

@@ -288,11 +288,12 @@ public record NotificationPlanner(
 
   /**
    * Whether a region failure that this channel is notified of suppresses the alert. Alerts that
-   * stay critical are sent after a delay.
+   * stay critical are sent after a delay, and a second writer at once.
    */
   private boolean isSuppressed(Alert alert, NotificationChannel channel) {
     return alert.region() != null
         && !alert.kind().equals(AlertRules.REGION_LOST)
+        && !alert.kind().equals(PrimaryAlerts.TWO_PRIMARIES)
         && alerts.stream()
             .filter(regionAlert -> regionAlert.kind().equals(AlertRules.REGION_LOST))
             .filter(regionAlert -> alert.region().equals(regionAlert.region()))

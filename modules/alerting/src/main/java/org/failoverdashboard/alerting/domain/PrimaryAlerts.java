@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Alerts about a primary that is unusable, stalled or slow. */
 final class PrimaryAlerts {
   static final String NO_PRIMARY = "no-primary";
+  static final String TWO_PRIMARIES = "two-primaries";
   static final String WRITES_STALLED = "writes-stalled";
   static final String UNVERIFIED = "primary-unverified";
   static final String SLOW = "slow";
@@ -92,15 +93,14 @@ final class PrimaryAlerts {
                   + " automatic failover starts. Restore the primary or a standby.",
               matchDiagnosis(it -> UNUSABLE_DIAGNOSES.contains(it.diagnosis()))),
           new AlertRule(
-              "two-primaries",
+              TWO_PRIMARIES,
               CRITICAL,
               Duration.ofSeconds(3),
-              "two nodes of a cluster accept writes (split brain)",
+              "two nodes of a cluster accept writes (split brain); a former primary that cannot commit counts only if it is not fenced within 20 s",
               "only one node accepts writes",
-              "Data can diverge. Block client access to one node and select the correct"
-                  + " primary on the cluster page. Recover rows written to the other node"
-                  + " manually.",
-              matchDiagnosis(it -> it.diagnosis() == Diagnosis.Kind.TWO_PRIMARIES)),
+              "Data can diverge. If one node is a former primary, stop PostgreSQL on it and keep the current primary. Otherwise block client access to one node and select the correct primary on the cluster page. Recover rows written to the other node manually.",
+              matchDiagnosis(
+                  it -> it.diagnosis() == Diagnosis.Kind.TWO_PRIMARIES && !it.fencingOnTime())),
           new AlertRule(
               WRITES_STALLED,
               CRITICAL,

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.core.api.Readiness;
@@ -88,8 +87,7 @@ final class ReadinessAlerts {
   private ReadinessAlerts() {}
 
   private static Stream<AlertMatch> matchNotReady(AlertFacts facts) {
-    Set<String> lostRegions =
-        lostRegions(facts).map(AlertMatch::region).collect(Collectors.toSet());
+    Set<String> lostRegions = RegionAlerts.lostRegionCodes(facts);
     return facts.clusters().stream()
         .flatMap(cluster -> matchNotReady(cluster, lostRegions).stream());
   }

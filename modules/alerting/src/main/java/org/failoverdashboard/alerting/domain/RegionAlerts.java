@@ -40,7 +40,7 @@ public final class RegionAlerts {
               NO_DELAY,
               "so many clusters fail at once that the mass-failover circuit breaker trips",
               "the circuit breaker is released",
-              "Failed primaries are not being replaced. First check the network of the"
+              "Only lossless failovers that several instances confirm still run. First check the network of the"
                   + " Failover Dashboard instances. If the failures are real, release the"
                   + " circuit breaker on the overview.",
               facts ->
@@ -74,6 +74,10 @@ public final class RegionAlerts {
         .filter(region -> !isolated && !facts.closed().contains(region.getKey()))
         .filter(region -> nodesInService(region).count() > 1 && areUnresponsive(region.getValue()))
         .map(region -> createRegionLostMatch(region.getKey(), facts));
+  }
+
+  static Set<String> lostRegionCodes(AlertFacts facts) {
+    return lostRegions(facts).map(AlertMatch::region).collect(Collectors.toSet());
   }
 
   /** Returns the regions in which most nodes are unresponsive; the rest may fail shortly. */

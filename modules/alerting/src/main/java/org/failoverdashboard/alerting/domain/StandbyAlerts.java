@@ -78,10 +78,10 @@ final class StandbyAlerts {
               REJOIN_FAILED,
               WARNING,
               ONE_MINUTE,
-              "the rejoin command for a node fails",
+              "the rejoin command for a node fails, and its region is not lost",
               "the command succeeds, or the node is streaming or in maintenance",
               "Fix the cause on the node's host, then select Retry now on the cluster page or run failover rejoin.",
-              matchFindings(REJOIN_FAILED)),
+              StandbyAlerts::matchFailedRejoins),
           new AlertRule(
               REBUILD_NEEDED,
               WARNING,
@@ -103,6 +103,13 @@ final class StandbyAlerts {
               StandbyAlerts::matchLagging));
 
   private StandbyAlerts() {}
+
+  private static Stream<AlertMatch> matchFailedRejoins(AlertFacts facts) {
+    Set<String> lostRegions = RegionAlerts.lostRegionCodes(facts);
+    return matchFindings(REJOIN_FAILED)
+        .apply(facts)
+        .filter(match -> !lostRegions.contains(match.region()));
+  }
 
   private static Optional<AlertMatch> matchNoStandby(ClusterAlertFacts cluster) {
     List<NodeView> standbys = cluster.standbys().toList();

@@ -36,7 +36,9 @@ import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentChanged;
 import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.observations.ReturnedPrimaries;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
@@ -191,7 +193,8 @@ public class AlertMonitor {
                         : incidentsByCluster.getOrDefault(view.name(), List.of()),
                     view.primary() == null ? null : baselines.get(view.primary()),
                     monitoring.commitTime(view.id(), time.nanoTime()).orElse(null),
-                    unreviewedLosses.getOrDefault(view.name(), List.of())))
+                    unreviewedLosses.getOrDefault(view.name(), List.of()),
+                    isFencingOnTime(view)))
             .toList(),
         instances,
         circuitBreaker.state().storm(),
@@ -204,6 +207,15 @@ public class AlertMonitor {
         polls.polledClustersExcept(
             live.clusters().stream().map(ClusterView::name).collect(Collectors.toSet())),
         steps.stalls(time.nanoTime()));
+  }
+
+  private boolean isFencingOnTime(ClusterView view) {
+    return view.diagnosis().kind() == Diagnosis.Kind.TWO_PRIMARIES
+        && view.since().plus(ReturnedPrimaries.FENCING_TIME).isAfter(time.now())
+        && monitoring
+            .cluster(view.id())
+            .filter(it -> ReturnedPrimaries.onlyAwaitFencing(it.observations()))
+            .isPresent();
   }
 
   /** A requested restart in place is no failure. The job releases a primary that stays down. */

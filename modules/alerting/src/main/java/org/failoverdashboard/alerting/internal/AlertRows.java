@@ -9,9 +9,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.common.postgres.Sql;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the {@code alert} table. */
 final class AlertRows {
@@ -90,21 +93,35 @@ final class AlertRows {
         row.getBoolean("over"));
   }
 
-  /** Returns false if the alert is already open. */
-  static boolean insert(Connection connection, Alert alert) throws SQLException {
-    return Sql.update(
-            connection,
-            INSERT_SQL,
-            alert.id(),
-            alert.subject(),
-            alert.kind(),
-            alert.severity().name(),
-            alert.summary(),
-            alert.cluster(),
-            alert.region(),
-            alert.tags().toArray(String[]::new),
-            alert.openedAt())
-        == 1;
+  /** Returns the alerts that were not already open. */
+  static List<Alert> insert(Connection connection, List<Alert> alerts) throws SQLException {
+    return update(
+        connection,
+        INSERT_SQL,
+        alerts,
+        alert ->
+            new @Nullable Object[] {
+              alert.id(),
+              alert.subject(),
+              alert.kind(),
+              alert.severity().name(),
+              alert.summary(),
+              alert.cluster(),
+              alert.region(),
+              alert.tags().toArray(String[]::new),
+              alert.openedAt()
+            });
+  }
+
+  /** Runs a statement for all items in one batch, and returns those that changed a row. */
+  static <T> List<T> update(
+      Connection connection, String sql, List<T> items, Function<T, @Nullable Object[]> parameters)
+      throws SQLException {
+    int[] counts = Sql.updateAll(connection, sql, items.stream().map(parameters).toList());
+    return IntStream.range(0, counts.length)
+        .filter(i -> counts[i] == 1)
+        .mapToObj(items::get)
+        .toList();
   }
 
   private static Alert parseAlert(ResultSet row) throws SQLException {

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertScope;
@@ -190,21 +191,25 @@ final class ChannelRows {
       Connection connection,
       NotificationChannel channel,
       Notification notification,
-      Alert alert,
       Instant now,
-      boolean resolved)
+      Predicate<Alert> resolved)
       throws SQLException {
     boolean acknowledged = notification.occasion() == Notification.Occasion.IN_HAND;
-    Sql.update(
+    Sql.updateAll(
         connection,
         RECORD_DELIVERY_SQL,
-        notification.id(),
-        now,
-        now,
-        acknowledged,
-        resolved,
-        alert.id(),
-        channel.id());
+        notification.alerts().stream()
+            .map(alert ->
+                new @Nullable Object[] {
+                  notification.id(),
+                  now,
+                  now,
+                  acknowledged,
+                  resolved.test(alert),
+                  alert.id(),
+                  channel.id()
+                })
+            .toList());
   }
 
   List<AlertRoute> routes(Connection connection) throws SQLException {

@@ -354,12 +354,15 @@ final class NotificationDispatcher {
       return false;
     }
     boolean isAlertmanager = channel.type() == ChannelType.ALERTMANAGER;
-    for (Alert alert : notification.alerts()) {
-      Instant end = alert.resolvedAt();
-      boolean resolved =
-          end != null && (!isAlertmanager || !end.plus(RESOLVED_RESEND_PERIOD).isAfter(now));
-      rows.recordDelivery(connection, channel, notification, alert, now, resolved);
-    }
+    rows.recordDelivery(
+        connection,
+        channel,
+        notification,
+        now,
+        alert ->
+            alert.resolvedAt() != null
+                && (!isAlertmanager
+                    || !alert.resolvedAt().plus(RESOLVED_RESEND_PERIOD).isAfter(now)));
     boolean hasNewAlerts =
         notification.alerts().stream()
             .anyMatch(alert -> alert.deliveryTo(channel.name()).isEmpty());

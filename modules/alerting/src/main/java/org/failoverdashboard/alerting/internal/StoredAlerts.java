@@ -7,7 +7,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -175,48 +178,25 @@ final class StoredAlerts implements AlertService {
     transactions.run(connection -> {
       List<DomainEvent> newEvents = new ArrayList<>();
       Instant now = time.now();
-      for (AlertChange change : changes) {
-        switch (change) {
-          case AlertChange.Opened(var rule, AlertMatch alertMatch, var assignee) -> {
-            Alert alert =
-                new Alert(
-                    idGenerator.next(),
-                    alertMatch.subject(),
-                    rule.id(),
-                    rule.severity(),
-                    alertMatch.summary(),
-                    alertMatch.cluster(),
-                    alertMatch.region(),
-                    alertMatch.tags(),
-                    now,
-                    null,
-                    null,
-                    List.of());
-            if (AlertRows.insert(connection, alert)) {
-              newEvents.add(events.create(alert, "alert.opened", actor, alert.summary()));
-              if (assignee != null
-                  && !AlertEvaluator.needsOwnAcknowledgment(rule.severity(), now, assignee)) {
-                markAcknowledged(connection, alert.id(), assignee.by(), now, ASSIGNED_REASON);
-                newEvents.add(createAcknowledgedEvent(alert, assignee.by(), ASSIGNED_REASON));
-              }
-            }
-          }
-          case AlertChange.IncidentAssigned(Alert alert, var assignee) -> {
-            if (markAcknowledged(connection, alert.id(), assignee.by(), now, ASSIGNED_REASON)
-                == 1) {
-              newEvents.add(createAcknowledgedEvent(alert, assignee.by(), ASSIGNED_REASON));
-            }
-          }
-          case AlertChange.SummaryChanged(Alert alert, String summary) ->
-              Sql.update(connection, UPDATE_SUMMARY_SQL, summary, alert.id());
-          case AlertChange.Resolved(Alert alert) -> {
-            if (Sql.update(connection, RESOLVE_SQL, now, alert.id()) == 1) {
-              newEvents.add(
-                  events.create(alert, "alert.resolved", actor, AlertResolutions.describe(alert)));
-            }
-          }
-        }
+      for (var assigned : ofType(changes, AlertChange.IncidentAssigned.class)) {
+        acknowledgeFor(connection, assigned.alert(), assigned.holder().by(), now)
+            .ifPresent(newEvents::add);
       }
+      AlertRows.update(
+          connection,
+          UPDATE_SUMMARY_SQL,
+          ofType(changes, AlertChange.SummaryChanged.class),
+          it -> new @Nullable Object[] {it.summary(), it.alert().id()});
+      AlertRows.update(
+              connection,
+              RESOLVE_SQL,
+              ofType(changes, AlertChange.Resolved.class),
+              it -> new @Nullable Object[] {now, it.alert().id()})
+          .forEach(it ->
+              newEvents.add(
+                  events.create(
+                      it.alert(), "alert.resolved", actor, AlertResolutions.describe(it.alert()))));
+      newEvents.addAll(openAll(connection, ofType(changes, AlertChange.Opened.class), actor, now));
       extendMaintenanceSilences(connection, maintenanceSilences, changes, now);
       if (!changes.isEmpty()) {
         Sql.update(connection, PURGE_SQL);
@@ -226,6 +206,55 @@ final class StoredAlerts implements AlertService {
       }
       return newEvents.size();
     });
+  }
+
+  private static <T> List<T> ofType(List<AlertChange> changes, Class<T> type) {
+    return changes.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  private List<DomainEvent> openAll(
+      Connection connection, List<AlertChange.Opened> changes, Actor actor, Instant now)
+      throws SQLException {
+    List<Alert> alerts = new ArrayList<>();
+    Map<UUID, Actor> assignees = new HashMap<>();
+    for (AlertChange.Opened change : changes) {
+      AlertMatch match = change.hit();
+      Alert alert =
+          new Alert(
+              idGenerator.next(),
+              match.subject(),
+              change.kind().id(),
+              change.kind().severity(),
+              match.summary(),
+              match.cluster(),
+              match.region(),
+              match.tags(),
+              now,
+              null,
+              null,
+              List.of());
+      alerts.add(alert);
+      if (change.holder() != null
+          && !AlertEvaluator.needsOwnAcknowledgment(alert.severity(), now, change.holder())) {
+        assignees.put(alert.id(), change.holder().by());
+      }
+    }
+    List<DomainEvent> newEvents = new ArrayList<>();
+    for (Alert alert : AlertRows.insert(connection, alerts)) {
+      newEvents.add(events.create(alert, "alert.opened", actor, alert.summary()));
+      Actor assignee = assignees.get(alert.id());
+      if (assignee != null) {
+        acknowledgeFor(connection, alert, assignee, now).ifPresent(newEvents::add);
+      }
+    }
+    return newEvents;
+  }
+
+  private Optional<DomainEvent> acknowledgeFor(
+      Connection connection, Alert alert, Actor assignee, Instant now) throws SQLException {
+    return markAcknowledged(connection, alert.id(), assignee, now, ASSIGNED_REASON) == 1
+        ? Optional.of(createAcknowledgedEvent(alert, assignee, ASSIGNED_REASON))
+        : Optional.empty();
   }
 
   /** Extends maintenance silences, because the alerts that maintenance causes resolve after it. */
