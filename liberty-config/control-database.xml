@@ -67,6 +67,30 @@
         applicationName="failover-dashboard"/>
   </dataSource>
 
+  <!-- One connection for the leader lease and five for StatementBatcher, which pages and reports cannot use up. -->
+  <dataSource id="controlReserved" jndiName="jdbc/control-reserved" isolationLevel="TRANSACTION_READ_COMMITTED"
+              validationTimeout="2s" statementCacheSize="100"
+              type="javax.sql.ConnectionPoolDataSource" jdbcDriverRef="controlDriver">
+    <connectionManager minPoolSize="2" maxPoolSize="6" connectionTimeout="2s" maxIdleTime="10m"
+                       agedTimeout="10m" purgePolicy="EntirePool"/>
+    <identifyException sqlState="25006" as="StaleConnection"/>
+    <properties.postgresql
+        serverName="${control.db.servers}"
+        portNumber="${control.db.last.port}"
+        targetServerType="${control.db.server.type}"
+        databaseName="${failover.db.name}"
+        user="${failover.db.user}"
+        password="${failover.db.password}"
+        sslMode="${failover.db.tls}"
+        sslRootCert="${failover.db.ca.file}"
+        connectTimeout="2s"
+        loginTimeout="${control.db.login.timeout}"
+        socketTimeout="5s"
+        tcpKeepAlive="true"
+        prepareThreshold="${failover.db.prepare.threshold}"
+        applicationName="failover-dashboard"/>
+  </dataSource>
+
   <!-- Always opens a new connection, to find the server that the address is currently routed to. -->
   <dataSource id="controlUnpooled" jndiName="jdbc/control-unpooled" isolationLevel="TRANSACTION_READ_COMMITTED"
               type="javax.sql.ConnectionPoolDataSource" jdbcDriverRef="controlDriver">

@@ -46,6 +46,9 @@ class ControlDatabaseFailoverDetector {
   @Resource(lookup = "jdbc/control", shareable = false)
   private DataSource pooledDataSource;
 
+  @Resource(lookup = "jdbc/control-reserved", shareable = false)
+  private DataSource reservedDataSource;
+
   @Resource(lookup = "jdbc/control-unpooled", shareable = false)
   private DataSource unpooledDataSource;
 
@@ -72,7 +75,8 @@ class ControlDatabaseFailoverDetector {
     String previousTimeline = lastTimeline == null ? queryTimeline(pooledDataSource) : lastTimeline;
     String now = queryTimeline(unpooledDataSource);
     if (now != null && !now.equals(previousTimeline)) {
-      evictSessions();
+      evictSessions(reservedDataSource);
+      evictSessions(pooledDataSource);
       LOG.log(
           Level.WARNING,
           "The control database has failed over: its address now points to a server"
@@ -87,9 +91,9 @@ class ControlDatabaseFailoverDetector {
     return Sql.one(server, TIMELINE_SQL, row -> row.getString(1));
   }
 
-  private void evictSessions() throws SQLException {
+  private static void evictSessions(DataSource pool) throws SQLException {
     try {
-      Sql.execute(pooledDataSource, EVICT_SESSIONS_SQL);
+      Sql.execute(pool, EVICT_SESSIONS_SQL);
     } catch (SQLException failure) {
       if (!READ_ONLY_SQLSTATE.equals(failure.getSQLState())) {
         throw failure;

@@ -57,6 +57,22 @@ public record DecisionFacts(
     return loss != null && !loss.isExcluded() && facts.lossRefusal().isEmpty();
   }
 
+  /**
+   * Whether the standbys and the required instances, at least two, confirm the failure, and the
+   * failover loses nothing. A network problem of this instance cannot cause that.
+   */
+  public static boolean isConfirmedLossless(DecisionSnapshot snapshot) {
+    int required =
+        snapshot.circumstances().requiredVotes(snapshot.cluster().policy().observersRequired());
+    if (snapshot.diagnosis().kind() != Diagnosis.Kind.PRIMARY_DEAD
+        || snapshot.votes().stream().filter(InstanceVote::confirmsFailure).count()
+            < Math.max(2, required)) {
+      return false;
+    }
+    DataLoss loss = of(snapshot, new FailoverGuard.Vetoes(List.of(), List.of())).loss();
+    return loss != null && loss.isExcluded();
+  }
+
   private static DecisionFacts of(DecisionSnapshot snapshot, FailoverGuard.Vetoes guards) {
     PreFailoverTopology preFailoverTopology = electorate(snapshot).orElse(null);
     List<NodeObservations> writableNodes =

@@ -118,7 +118,9 @@ public enum FailoverGuard {
       "release the mass-failover circuit breaker, or fail over manually",
       snapshot -> {
         MassFailure massFailure = context(snapshot).storm();
-        return massFailure == null ? null : massFailure.describe();
+        return massFailure == null || DecisionFacts.isConfirmedLossless(snapshot)
+            ? null
+            : massFailure.describe();
       });
 
   /** The active vetoes, and those that an operator overrode. */
@@ -154,7 +156,7 @@ public enum FailoverGuard {
         snapshot -> remaining.apply(snapshot).isPositive() ? reasonFunction.apply(snapshot) : null;
   }
 
-  String id() {
+  public String id() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.domain.RegionOutageDetector.PrimaryFailure;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -74,8 +75,15 @@ public final class MassFailureDetector {
     if (recentFailures.isEmpty()) {
       trippedSinceNanos = null;
     }
-    primaryFailures.forEach((cluster, primaryFailure) ->
-        recordFailure(cluster, primaryFailure, outageDetector, nowNanos));
+    // The check reads the whole fleet, so the failures of one region and second share its result.
+    Map<String, Boolean> localFailures = new HashMap<>();
+    Predicate<PrimaryFailure> isLocal =
+        failure ->
+            localFailures.computeIfAbsent(
+                failure.region() + " " + Duration.ofNanos(failure.sinceNanos()).toSeconds(),
+                _ -> outageDetector.unexplainedReason(List.of(failure), nowNanos).isEmpty());
+    primaryFailures.forEach(
+        (cluster, primaryFailure) -> recordFailure(cluster, primaryFailure, isLocal, nowNanos));
     lastActiveCount = outageDetector.activeClusters().size();
     boolean belowLimit = !exceedsLimit(recentFailures.size(), lastActiveCount);
     Optional<String> unexplainedReason =
@@ -97,7 +105,7 @@ public final class MassFailureDetector {
   private void recordFailure(
       ClusterId cluster,
       PrimaryFailure primaryFailure,
-      RegionOutageDetector outageDetector,
+      Predicate<PrimaryFailure> isLocal,
       long nowNanos) {
     Failing previous = recentFailures.get(cluster);
     if (previous != null && !previous.loss().region().equals(primaryFailure.region())) {
@@ -110,10 +118,7 @@ public final class MassFailureDetector {
     boolean failedIndependently =
         failingNanos > limits.known().toNanos()
             || (failingNanos > limits.together().toNanos()
-                && (explainedByOutage
-                    || outageDetector
-                        .unexplainedReason(List.of(primaryFailure), nowNanos)
-                        .isEmpty()));
+                && (explainedByOutage || isLocal.test(primaryFailure)));
     if (trippedSinceNanos == null && failedIndependently) {
       independentFailures.add(cluster);
     }

@@ -295,7 +295,7 @@ public final class Failover {
             .approve(
                 candidate,
                 loss,
-                () -> advisor.currentVeto(topology()).filter(_ -> standbys.noneExcluded()))
+                () -> advisor.currentVeto(topology(), loss).filter(_ -> standbys.noneExcluded()))
             .orElse(null);
     if (refusal != null) {
       return standbys.noneExcluded()

@@ -2,6 +2,7 @@ package org.failoverdashboard.core.plan;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -15,6 +16,11 @@ public interface FailoverAdvisor {
    * @param preFailoverTopology includes the overrides of a manual request
    */
   Optional<GuardVeto> currentVeto(PreFailoverTopology preFailoverTopology);
+
+  /** Returns the veto once the standbys are detached and the loss is known. */
+  default Optional<GuardVeto> currentVeto(PreFailoverTopology preFailoverTopology, DataLoss loss) {
+    return currentVeto(preFailoverTopology);
+  }
 
   /** Whether this instance is the leader. Performs no I/O. */
   boolean isLeader();

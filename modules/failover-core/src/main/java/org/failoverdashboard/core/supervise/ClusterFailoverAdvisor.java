@@ -3,9 +3,13 @@ package org.failoverdashboard.core.supervise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.domain.DecisionFacts;
 import org.failoverdashboard.core.domain.FailoverGuard;
 import org.failoverdashboard.core.plan.FailoverAdvisor;
 import org.failoverdashboard.core.plan.HookRunner;
@@ -36,6 +40,9 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
   private final SupervisorContext supervisorContext;
   private final SnapshotFactory snapshotFactory;
 
+  /** The term whose failover may pass the circuit breaker; -1 for none. */
+  private long exemptTerm = -1;
+
   ClusterFailoverAdvisor(
       ClusterId cluster, SupervisorContext supervisorContext, SnapshotFactory snapshotFactory) {
     this.cluster = cluster;
@@ -43,11 +50,29 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
     this.snapshotFactory = snapshotFactory;
   }
 
+  /** Remembers the confirmation, because detached standbys can no longer give it. */
+  void onConfirmed(DecisionSnapshot snapshot) {
+    exemptTerm = DecisionFacts.isConfirmedLossless(snapshot) ? snapshot.cluster().term() : -1;
+  }
+
+  @Override
+  public Optional<GuardVeto> currentVeto(PreFailoverTopology preFailoverTopology, DataLoss loss) {
+    return loss.isExcluded() && preFailoverTopology.cluster().term() == exemptTerm
+        ? findVeto(
+            preFailoverTopology, it -> snapshotFactory.forPrediction(it).withMassFailure(null))
+        : currentVeto(preFailoverTopology);
+  }
+
   @Override
   public Optional<GuardVeto> currentVeto(PreFailoverTopology preFailoverTopology) {
+    return findVeto(preFailoverTopology, snapshotFactory::localSnapshot);
+  }
+
+  private Optional<GuardVeto> findVeto(
+      PreFailoverTopology preFailoverTopology,
+      Function<ClusterObserved, DecisionSnapshot> snapshots) {
     return supervisorContext.monitors().cluster(cluster).stream()
-        .flatMap(observed ->
-            FailoverGuard.vetoesDuringFailover(snapshotFactory.localSnapshot(observed)).stream())
+        .flatMap(observed -> FailoverGuard.vetoesDuringFailover(snapshots.apply(observed)).stream())
         .filter(veto -> !preFailoverTopology.isOverridden(veto.guard()))
         .findFirst();
   }

@@ -18,8 +18,10 @@ import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.core.supervise.operations.ForwardedOperationRunner;
 import org.failoverdashboard.core.supervise.operations.OperationRunner;
 import org.failoverdashboard.core.supervise.operations.PendingOperation;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -84,10 +86,14 @@ public final class ClusterSupervisor {
   /** Timer ticks are ignored until this monotonic time. */
   private volatile long nextEvaluationNanos;
 
-  /** The cluster as it was when the last decision found it healthy; null in any other case. */
-  private volatile @Nullable Cluster lastHealthyCluster;
+  /** The cluster as it was when the last decision found it steady; null in any other case. */
+  private volatile @Nullable Cluster lastSteadyCluster;
 
+  private volatile Diagnosis.Kind lastSteadyKind = Diagnosis.Kind.HEALTHY;
   private volatile boolean stopping;
+
+  /** The last diagnosis that this instance left to another leader instance, or null. */
+  private Diagnosis.@Nullable Kind lastFollowerKind;
 
   /**
    * @param preflightChecks provides the readiness checks
@@ -139,16 +145,43 @@ public final class ClusterSupervisor {
 
   /** Handles a probe result. For a cluster that stays healthy, it counts only as a timer tick. */
   public void observed(ClusterObserved observed) {
-    boolean healthyAndUnchanged =
-        observed.diagnosis().kind() == Diagnosis.Kind.HEALTHY
-            && observed.observations().cluster().equals(lastHealthyCluster)
+    boolean steadyAndUnchanged =
+        observed.diagnosis().kind() == lastSteadyKind
+            && isSteady(observed)
+            && observed.observations().cluster().equals(lastSteadyCluster)
             && observed.observations().ledElsewhere()
                 == preflightChecks.cached(cluster).watchedOnly();
-    if (healthyAndUnchanged) {
+    if (steadyAndUnchanged) {
       onTick();
     } else {
       wake();
     }
+  }
+
+  /** Whether the cluster is healthy, or lacks only nodes that have not responded for a while. */
+  private boolean isSteady(ClusterObserved observed) {
+    if (observed.diagnosis().kind() != Diagnosis.Kind.DEGRADED) {
+      return observed.diagnosis().kind() == Diagnosis.Kind.HEALTHY;
+    }
+    ClusterObservations observations = observed.observations();
+    long now = supervisorContext.nanoTime();
+    long limitNanos = observations.cluster().policy().silenceLimit().toNanos();
+    return observations.primary().map(it -> it.writes().waitingSinceNanos()).isEmpty()
+        && observations.others().stream()
+            .allMatch(node ->
+                now - node.unusableSince().orElse(now) > limitNanos
+                    || node.current()
+                        .map(ServerState::receiver)
+                        .filter(it -> it.streaming())
+                        .isPresent());
+  }
+
+  private NextEvaluation awaitChange(ClusterObserved observed) {
+    if (isSteady(observed)) {
+      lastSteadyKind = observed.diagnosis().kind();
+      lastSteadyCluster = observed.observations().cluster();
+    }
+    return NextEvaluation.WHEN_OBSERVED;
   }
 
   private void wake() {
@@ -237,7 +270,7 @@ public final class ClusterSupervisor {
   /** Makes one decision and executes it. */
   public NextEvaluation evaluate() throws InterruptedException {
     // Reset before reading the observations, so that any later observation wakes the loop.
-    lastHealthyCluster = null;
+    lastSteadyCluster = null;
     ClusterObserved observed = supervisorContext.monitors().cluster(cluster).orElse(null);
     if (observed == null) {
       return NextEvaluation.WHEN_WOKEN;
@@ -281,6 +314,9 @@ public final class ClusterSupervisor {
     long leaseToken = supervisorContext.leadership().token();
     forwardedRunner.withdraw(observed.observations(), leaseToken);
     DecisionSnapshot snapshot = snapshotFactory.cachedSnapshot(observed);
+    if (onlyRepeatsVote(snapshot)) {
+      return NextEvaluation.WHEN_WOKEN;
+    }
     Decision decision =
         followExternalPromotion(
             snapshot, failovers.applyOwnership(snapshot.decide(), observed), observed);
@@ -291,18 +327,18 @@ public final class ClusterSupervisor {
     decisions.decided(snapshot, decision);
     boolean repointing = repointStandbys(snapshot, decision, leaseToken);
     boolean reconfiguring = synchronousStandbys.reconcile(observed, snapshot, leaseToken);
+    boolean busy = state.retryTimer().isBackingOff() || repointing || reconfiguring;
     switch (decision.outcome()) {
       case NOTHING -> {
         state.recordRecovery(snapshot);
-        if (state.retryTimer().isBackingOff() || repointing || reconfiguring) {
-          return NextEvaluation.WHEN_WOKEN;
-        }
-        if (observed.diagnosis().kind() == Diagnosis.Kind.HEALTHY) {
-          lastHealthyCluster = observed.observations().cluster();
-        }
-        return NextEvaluation.WHEN_OBSERVED;
+        return busy ? NextEvaluation.WHEN_WOKEN : awaitChange(observed);
       }
-      case WATCH -> state.updateIncident(snapshot, decision);
+      case WATCH -> {
+        state.updateIncident(snapshot, decision);
+        if (!busy && !snapshot.circumstances().failoverRunning() && isSteady(observed)) {
+          return awaitChange(observed);
+        }
+      }
       case ASK_WITNESSES -> {
         state.updateIncident(snapshot, decision);
         reattachStandbys(observed, decision, leaseToken);
@@ -333,6 +369,17 @@ public final class ClusterSupervisor {
           throw new IllegalStateException("The rule table must not return SWITCH_OVER.");
     }
     return NextEvaluation.WHEN_WOKEN;
+  }
+
+  /** Building the snapshot has cast the vote, which is all that a follower adds in these states. */
+  private boolean onlyRepeatsVote(DecisionSnapshot snapshot) {
+    Diagnosis.Kind previous = lastFollowerKind;
+    boolean follower =
+        !snapshot.circumstances().leading() && snapshot.circumstances().controlDatabaseUp();
+    lastFollowerKind = follower ? snapshot.diagnosis().kind() : null;
+    return previous == lastFollowerKind
+        && (previous == Diagnosis.Kind.PRIMARY_DEAD
+            || previous == Diagnosis.Kind.PRIMARY_UNREACHABLE);
   }
 
   /**

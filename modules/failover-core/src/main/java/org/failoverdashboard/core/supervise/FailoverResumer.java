@@ -89,9 +89,10 @@ final class FailoverResumer {
     return !claimAlreadyHeld;
   }
 
-  /** Removes and returns the queued failover. */
+  /** Removes and returns the queued failover, unless it was queued just before it began here. */
   Optional<FailoverClaim> pollClaim() {
-    return Optional.ofNullable(queuedClaim.getAndSet(null));
+    return Optional.ofNullable(queuedClaim.getAndSet(null))
+        .filter(claim -> !supervised.holdsClaim(claim));
   }
 
   /** Resumes the failover. Returns false if the witnesses must be probed first. */

@@ -23,7 +23,9 @@ import org.failoverdashboard.core.supervise.SupervisorState.Trigger;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.DecisionPayload;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
+import org.failoverdashboard.core.supervise.incidents.ProgressGrace;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
+import org.failoverdashboard.core.supervise.incidents.RelapseWindow;
 import org.failoverdashboard.core.supervise.operations.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -52,6 +54,11 @@ public final class SupervisedCluster {
   private final SnapshotFactory snapshotFactory;
   private final ClusterFailoverAdvisor advisor;
   private final RetryTimer retry;
+  private final RelapseWindow relapses = new RelapseWindow();
+  private final ProgressGrace grace = new ProgressGrace();
+
+  /** The last lease token under which this supervisor looked for a stored incident. */
+  private long lookupToken;
 
   /** The open incident, recorded or not yet; null if there is none. */
   private @Nullable OpenIncident incident;
@@ -148,6 +155,7 @@ public final class SupervisedCluster {
   void recordRecovery(DecisionSnapshot snapshot) {
     OpenIncident open = incident;
     incident = null;
+    grace.reset();
     // Blocked commits are diagnosed only after the stall limit, and belong to the failover's
     // outage.
     boolean stillWaiting =
@@ -165,12 +173,14 @@ public final class SupervisedCluster {
               : "the primary accepts writes again";
       open.phase(IncidentPhase.RECOVERED, supervisorContext.observer(), reason, Map.of());
       endIncident(open);
+      relapses.recovered(open, snapshot.cluster().term(), snapshot.nowNanos());
     }
   }
 
   /**
    * Records that a required action is blocked. While the control database is unavailable there is
-   * no leader instance, so each instance opens and closes its own incident.
+   * no leader instance, so each instance opens and closes its own incident. The history merges
+   * them.
    */
   void recordRefusal(DecisionSnapshot snapshot, Decision decision) {
     if (!recordIncidentIfPersistent(snapshot)) {
@@ -179,7 +189,9 @@ public final class SupervisedCluster {
     OpenIncident open = openIncident(snapshot);
     boolean leading = supervisorContext.leadership().leading();
     if (!leading && snapshot.circumstances().controlDatabaseUp()) {
-      storeIncidentIfLocal(open);
+      return;
+    }
+    if (!open.isBlocked() && grace.awaitsVotes(decision, snapshot.nowNanos())) {
       return;
     }
     if (!leading) {
@@ -225,6 +237,9 @@ public final class SupervisedCluster {
   }
 
   private boolean recordIncidentIfPersistent(DecisionSnapshot snapshot) {
+    if (grace.awaitsFence(snapshot)) {
+      return false;
+    }
     OpenIncident open = openIncident(snapshot);
     lastUnusableNanos = snapshot.nowNanos();
     boolean persistent = open.lasts(MIN_INCIDENT_DURATION);
@@ -239,6 +254,7 @@ public final class SupervisedCluster {
   public OpenIncident confirmed(DecisionSnapshot snapshot, Decision decision) {
     OpenIncident open = openIncident(snapshot);
     open.suspected(snapshot.diagnosis());
+    advisor.onConfirmed(snapshot);
     open.confirmed(decision, snapshot.diagnosis().evidence());
     return open;
   }
@@ -249,16 +265,23 @@ public final class SupervisedCluster {
     if (open == null) {
       NodeObservations primary = snapshot.primary().orElse(null);
       OptionalLong startNanos = primary == null ? OptionalLong.empty() : outageStartNanos(primary);
+      long sinceNanos = startNanos.orElse(snapshot.nowNanos());
       open =
-          new OpenIncident(
-              supervisorContext.emitter().newId(),
-              snapshot.cluster().name(),
-              primary == null ? "" : primary.node().name(),
-              primary == null ? "" : primary.node().region(),
-              OptionalLong.of(startNanos.orElse(snapshot.nowNanos())),
-              supervisorContext.observer(),
-              supervisorContext.emitter());
-      incident = open;
+          snapshot
+              .primary()
+              .filter(_ -> supervisorContext.leadership().leading())
+              .flatMap(
+                  it -> relapses.continuation(it.node(), snapshot.cluster().term(), sinceNanos))
+              .orElseGet(() ->
+                  new OpenIncident(
+                      supervisorContext.emitter().newId(),
+                      snapshot.cluster().name(),
+                      primary == null ? "" : primary.node().name(),
+                      primary == null ? "" : primary.node().region(),
+                      OptionalLong.of(sinceNanos),
+                      supervisorContext.observer(),
+                      supervisorContext.emitter()));
+      incident = open.withLeadership(supervisorContext.leadership()::leading);
     }
     return open;
   }
@@ -288,11 +311,8 @@ public final class SupervisedCluster {
    * @param sinceNanos when the incident began; empty if its start was recorded earlier
    */
   private OpenIncident restoreIncident(UUID incidentId, String primary, OptionalLong sinceNanos) {
-    if (incident != null) {
-      storeIncidentIfLocal(incident);
-      if (incident.recorded() && !incident.id().equals(incidentId)) {
-        displacedIncident = new RecordedIncident(incident.id(), cluster, incident.primary());
-      }
+    if (incident != null && incident.recorded() && !incident.id().equals(incidentId)) {
+      displacedIncident = new RecordedIncident(incident.id(), cluster, incident.primary());
     }
     OpenIncident open =
         new OpenIncident(
@@ -304,7 +324,7 @@ public final class SupervisedCluster {
             supervisorContext.observer(),
             supervisorContext.emitter());
     open.markResumed();
-    incident = open;
+    incident = open.withLeadership(supervisorContext.leadership()::leading);
     return open;
   }
 
@@ -371,6 +391,7 @@ public final class SupervisedCluster {
   public void completed() {
     OpenIncident open = incident;
     incident = null;
+    grace.reset();
     transition(
         open != null && open.awaitsStandby() ? Trigger.COMPLETE_WITHOUT_STANDBY : Trigger.COMPLETE);
     if (open != null) {
@@ -392,13 +413,6 @@ public final class SupervisedCluster {
       supervisorContext.errors().failed("store the open incident", error);
       // The next update of the incident retries.
       open.markLocal();
-    }
-  }
-
-  /** Stores an incident that only this instance knows, in case this instance cannot close it. */
-  private void storeIncidentIfLocal(OpenIncident open) {
-    if (open.closesLocally()) {
-      store(open);
     }
   }
 
@@ -427,11 +441,19 @@ public final class SupervisedCluster {
   }
 
   /**
-   * Takes over a queued or displaced incident, unless a local incident is already recorded. The
-   * queued incident may be stale, because the control database is also read during a failover.
+   * Takes over a queued or displaced incident, unless this instance has recorded another as the
+   * leader. The queued incident may be stale, because the control database is also read during a
+   * failover.
    */
   void inheritIncident() {
+    lookUpIncident();
     RecordedIncident recorded = inheritedIncident.getAndSet(null);
+    if (recorded != null
+        && incident != null
+        && incident.recorded()
+        && recorded.id().equals(incident.id())) {
+      return;
+    }
     if (recorded == null && incident == null) {
       recorded = displacedIncident;
       displacedIncident = null;
@@ -440,10 +462,32 @@ public final class SupervisedCluster {
       closeStoredIncident(recorded);
       return;
     }
-    boolean canInherit = incident == null || !incident.recorded();
+    boolean canInherit =
+        incident == null
+            || !incident.recorded()
+            || (incident.closesLocally() && !incident.hasActed());
     if (recorded != null && canInherit && supervisorContext.leadership().leading()) {
       OpenIncident open = restoreIncident(recorded.id(), recorded.primary(), OptionalLong.empty());
       open.setStored(true);
+    }
+  }
+
+  /** A new leader instance would start the failover before its periodic read finds the incident. */
+  private void lookUpIncident() {
+    long token = supervisorContext.leadership().token();
+    if (incident == null
+        || token == lookupToken
+        || !supervisorContext.leadership().leading()
+        || snapshotFactory.hasReadIncidents(token)) {
+      return;
+    }
+    lookupToken = token;
+    try {
+      supervisorContext.records().openIncidents().stream()
+          .filter(it -> it.cluster().equals(cluster))
+          .forEach(this::offerIncident);
+    } catch (FailoverLogException error) {
+      supervisorContext.errors().failed("read the open incidents", error);
     }
   }
 

@@ -37,7 +37,7 @@ final class WitnessPoller {
   private static final Duration LIMIT_MARGIN = Duration.ofMillis(50);
 
   /** Up to this many suspected clusters share the polling rate of one. */
-  private static final long MAX_DELAY_FACTOR = 50;
+  private static final long MAX_DELAY_FACTOR = 250;
 
   private final SupervisorContext supervisorContext;
   private final SnapshotFactory snapshotFactory;

@@ -116,7 +116,7 @@ class ClusterSupervisorTest {
         .containsExactly(
             Duration.ofMillis(2),
             Duration.ofMillis(24),
-            Duration.ofMillis(100),
+            Duration.ofMillis(500),
             Duration.ofMillis(2));
   }
 

@@ -181,6 +181,7 @@ class MonitorOnlyTest implements PreflightChecks {
             fixture.snapshotFactory(),
             this,
             Optional.of(rejoinAction),
+            4,
             fixture.emitter(),
             fixture);
 

@@ -88,9 +88,9 @@ class SupervisedClusterTest {
     assertThat(lastEvent("incident.blocked").payload()).containsEntry("rule", "primary-rejecting");
   }
 
-  /** Nobody else could end it, were this observer gone. */
+  /** A stored incident would not be merged into that of the failover. */
   @Test
-  void storesALocalIncidentBeforeResumingAFailover() throws InterruptedException {
+  void endsADisplacedLocalIncidentWithoutStoringIt() throws InterruptedException {
     fixture.testCluster = TestCluster.deadPrimary();
     disconnectControlDatabase();
     supervisor.evaluate();
@@ -102,7 +102,10 @@ class SupervisedClusterTest {
     supervisor.resume(fixture.claim());
     supervisor.evaluate();
 
-    assertThat(fixture.repository.openIncidents).containsOnlyKeys(localIncidentId);
+    assertThat(fixture.repository.openIncidents).isEmpty();
+    fixture.testCluster = TestCluster.healthy();
+    supervisor.evaluate();
+    assertThat(lastEvent("incident.recovered").incident()).isEqualTo(localIncidentId);
   }
 
   @ParameterizedTest

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
 import org.failoverdashboard.monitoring.api.simulation.Simulation;
 
@@ -42,7 +43,8 @@ final class DrillMarker implements Consumer<DomainEvent> {
   }
 
   private Optional<Simulation> findCause(DomainEvent event) {
-    if (!event.type().equals(INCIDENT_START_EVENT)) {
+    if (!event.type().equals(INCIDENT_START_EVENT)
+        && !event.type().equals(IncidentPhase.RELAPSE_TYPE)) {
       return Optional.empty();
     }
     return runningSimulations.get().stream()

@@ -43,6 +43,8 @@ import org.failoverdashboard.failover.internal.hosts.HostScript;
 import org.failoverdashboard.failover.internal.instances.JdbcVoteStore;
 import org.failoverdashboard.failover.internal.instances.LeaderElection;
 import org.failoverdashboard.failover.internal.instances.LeaderLease;
+import org.failoverdashboard.failover.internal.instances.ReservedConnections;
+import org.failoverdashboard.failover.internal.instances.StatementBatcher;
 import org.failoverdashboard.failover.internal.losttransactions.LostTransactionStore;
 import org.failoverdashboard.failover.internal.operations.OperationValidator;
 import org.failoverdashboard.failover.internal.readiness.DeploymentInspector;
@@ -86,8 +88,8 @@ final class FailoverBeans {
   @Produces
   @Singleton
   static LeaderLease lease(
-      DataSource database, MonitoringService monitoring, IdGenerator ids, Time time) {
-    return new LeaderLease(database, monitoring.instanceName() + "/" + ids.next(), time);
+      ReservedConnections connections, MonitoringService monitoring, IdGenerator ids, Time time) {
+    return new LeaderLease(connections.pool(), monitoring.instanceName() + "/" + ids.next(), time);
   }
 
   @Produces
@@ -116,7 +118,7 @@ final class FailoverBeans {
       Inventory inventory,
       @Setting.Value(Setting.INSTANCE) String instance,
       EventEmitter emitter,
-      ThreadFactory threads) {
+      StatementBatcher batcher) {
     return new JdbcFailoverRepository(
         database,
         lease.holder(),
@@ -124,7 +126,7 @@ final class FailoverBeans {
         inventory,
         instance,
         cluster -> reportRestoredTerm(cluster, Actor.observer(instance), emitter),
-        threads);
+        batcher);
   }
 
   private static void reportRestoredTerm(Cluster cluster, Actor instance, EventEmitter emitter) {
@@ -199,6 +201,7 @@ final class FailoverBeans {
       SnapshotFactory snapshots,
       PreflightChecks readiness,
       RejoinCommand command,
+      @Setting.Value(Setting.REJOIN_PARALLEL) int maxParallel,
       EventEmitter emitter,
       ThreadFactory threads,
       Time time) {
@@ -209,6 +212,7 @@ final class FailoverBeans {
         snapshots,
         readiness,
         Optional.of(command.in(threads)),
+        maxParallel,
         emitter,
         time);
   }

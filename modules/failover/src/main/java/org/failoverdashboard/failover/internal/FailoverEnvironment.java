@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal;
 
+import jakarta.annotation.Resource;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.inject.Produces;
@@ -20,6 +21,7 @@ import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.failover.internal.clients.PollSharing;
 import org.failoverdashboard.failover.internal.instances.AgentAddressStore;
 import org.failoverdashboard.failover.internal.instances.InstanceHeartbeat;
+import org.failoverdashboard.failover.internal.instances.ReservedConnections;
 import org.failoverdashboard.monitoring.api.sharing.PollChannel;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
@@ -28,7 +30,14 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 /** Produces the beans that exist only in the application server. Fault tests supply their own. */
 @Dependent
 final class FailoverEnvironment {
-  private FailoverEnvironment() {}
+  @Resource(lookup = "jdbc/control-reserved", shareable = false)
+  private DataSource reservedPool;
+
+  @Produces
+  @Singleton
+  ReservedConnections reservedConnections() {
+    return new ReservedConnections(reservedPool);
+  }
 
   /** The launcher merges all settings into the environment. Their names vary by cluster. */
   @Produces

@@ -123,7 +123,7 @@ public abstract class LeaderClusterFixture extends OneCluster {
         new FixedInventory(cluster()),
         "here",
         cluster -> {},
-        Thread.ofVirtual().factory());
+        Batchers.on(database));
   }
 
   public EventEmitter emitter() {

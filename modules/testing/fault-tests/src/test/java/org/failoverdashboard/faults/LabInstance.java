@@ -38,6 +38,7 @@ import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.api.TakeoverService;
 import org.failoverdashboard.failover.internal.FailoverLifecycle;
 import org.failoverdashboard.failover.internal.instances.LeaderLease;
+import org.failoverdashboard.failover.internal.instances.ReservedConnections;
 import org.failoverdashboard.fixtures.PlaintextCipher;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
@@ -98,6 +99,7 @@ final class LabInstance implements AutoCloseable {
     Map<Type, Object> beans =
         Map.ofEntries(
             Map.entry(DataSource.class, database),
+            Map.entry(ReservedConnections.class, new ReservedConnections(database)),
             Map.entry(EventStore.class, (EventStore) (_, _) -> {}),
             Map.entry(ControlDatabase.class, control),
             Map.entry(InstanceRegistry.class, (InstanceRegistry) List::of),

@@ -76,6 +76,7 @@ final class LostRegionTest {
           fleet.failRegions(fleet.homeRegion, fleet.neighborRegion());
         }),
 
+    /** The breaker trips, but the two remaining instances confirm lossless failovers. */
     TWO_AT_ONCE(true, fleet -> fleet.failRegions(fleet.homeRegion, fleet.neighborRegion())),
 
     /** The control database stands there too: whoever leads there sees nobody else. */
@@ -145,7 +146,12 @@ final class LostRegionTest {
       trouble.scenario.accept(fleet);
       if (trouble.tripsCircuitBreaker) {
         fleet.stage.run(8);
-        assertThat(fleet.hasNoFailover()).isTrue();
+        if (trouble == Trouble.TWO_AT_ONCE) {
+          fleet.assertWithin(
+              30, "every cluster is served elsewhere", fleet::areAllPrimariesElsewhere);
+        } else {
+          assertThat(fleet.hasNoFailover()).isTrue();
+        }
         assertThat(fleet.stage.countEvents("fleet.storm_brake_engaged")).isPositive();
       } else {
         fleet.assertWithin(

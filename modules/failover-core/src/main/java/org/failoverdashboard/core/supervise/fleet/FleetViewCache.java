@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class FleetViewCache {
   /** The cache lifetime grows with the fleet, which keeps the CPU share constant. */
-  private static final int CLUSTERS_PER_MILLISECOND = 20;
+  private static final Duration LIFETIME_PER_STEP = Duration.ofMillis(5);
+
+  private static final int CLUSTERS_PER_STEP = 20;
 
   /**
    * One view of the fleet.
@@ -71,7 +73,7 @@ final class FleetViewCache {
             .count();
     RegionOutageDetector outageDetector = breaker.outageDetector(clusters);
     MassFailure massFailure = breaker.evaluate(clusters);
-    long ttlNanos = Duration.ofMillis(clusters.size() / CLUSTERS_PER_MILLISECOND).toNanos();
+    long ttlNanos = LIFETIME_PER_STEP.toNanos() * (clusters.size() / CLUSTERS_PER_STEP);
     CachedFleetView cachedFleetView =
         new CachedFleetView(
             outageDetector,

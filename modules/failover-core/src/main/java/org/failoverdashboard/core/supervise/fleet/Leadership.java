@@ -7,4 +7,12 @@ public interface Leadership {
 
   /** Returns the fencing token of the current period of leadership; 0 if there is none. */
   long token();
+
+  /**
+   * Returns whether the control database has just accepted a request for the lease. Failovers share
+   * its connections, so they work even while other tasks wait in vain for theirs.
+   */
+  default boolean reachesDatabase() {
+    return false;
+  }
 }

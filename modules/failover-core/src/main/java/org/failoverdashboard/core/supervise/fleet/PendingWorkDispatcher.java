@@ -64,6 +64,7 @@ public final class PendingWorkDispatcher {
     for (RecordedIncident incident : failoverRepository.openIncidents()) {
       receiver.takeOverIncident(incident.cluster(), incident);
     }
+    snapshotFactory.markIncidentsRead(leaseToken);
   }
 
   /** Drops failovers that another instance ended, or whose end was committed without a response. */

@@ -23,6 +23,7 @@ import org.failoverdashboard.core.api.HookStatus;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.domain.DecisionFacts;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.PromotedNodeDiagnoser;
 import org.failoverdashboard.core.supervise.fleet.FleetViewCache.CachedFleetView;
@@ -66,6 +67,7 @@ public final class SnapshotFactory {
 
   private volatile Function<Cluster, @Nullable HookStatus> hookStatus = _ -> null;
   private volatile Function<ClusterId, Readiness> readiness = _ -> Readiness.NO_FINDINGS;
+  private volatile long incidentsReadToken;
   private volatile Set<String> closedRegions = Set.of();
   private volatile List<KnownInstance> instances = List.of();
 
@@ -128,7 +130,8 @@ public final class SnapshotFactory {
 
   /** Returns how long this cluster must wait in the failover queue. */
   public Duration queueDelay(Cluster cluster) {
-    return failoverQueue.tryAdmit(cluster, monitoring.all(), time.nanoTime());
+    return failoverQueue.tryAdmit(
+        cluster, fleetViews.cachedView().fleet().clusters(), time.nanoTime());
   }
 
   /** Frees the cluster's slot in the failover queue. */
@@ -246,6 +249,15 @@ public final class SnapshotFactory {
     return closedRegions;
   }
 
+  void markIncidentsRead(long token) {
+    incidentsReadToken = token;
+  }
+
+  /** Returns whether the supervisors have received the open incidents under this lease token. */
+  public boolean hasReadIncidents(long token) {
+    return incidentsReadToken == token;
+  }
+
   /** Sets the known instances. */
   public void observers(List<KnownInstance> knownInstances) {
     instances = List.copyOf(knownInstances);
@@ -301,17 +313,29 @@ public final class SnapshotFactory {
    * Builds a snapshot from the cached fleet view. Check {@link #isStillValid} before a failover.
    */
   public DecisionSnapshot cachedSnapshot(ClusterObserved observed) {
-    return createSnapshot(observed, votes(observed), fleetViews::cachedView);
+    DecisionSnapshot snapshot = unrankedSnapshot(observed, votes(observed), fleetViews::cachedView);
+    // Ranking takes a fifth of a decision, and matters only if this instance may promote.
+    return snapshot.circumstances().leading() && !observed.diagnosis().kind().acceptsWrites()
+        ? ranked(snapshot)
+        : snapshot;
   }
 
   /** Returns whether a fresh fleet view confirms the snapshot. */
   public boolean isStillValid(DecisionSnapshot snapshot) {
     DecisionContext previousContext = snapshot.circumstances();
+    boolean exempt = DecisionFacts.isConfirmedLossless(snapshot);
+    if (exempt
+        && snapshot.votes().stream().filter(InstanceVote::confirmsFailure).count()
+            >= snapshot.cluster().policy().observersRequired()) {
+      // Nothing in the fleet view could change this decision.
+      return true;
+    }
     DecisionContext now =
         createContext(
             new ClusterObserved(snapshot.observations(), snapshot.diagnosis()),
             fleetViews::refreshView);
-    return now.storm() == null && Objects.equals(now.electors(), previousContext.electors());
+    return (exempt || now.storm() == null)
+        && Objects.equals(now.electors(), previousContext.electors());
   }
 
   /** Returns the number of suspected primaries in the cached fleet view. */
@@ -362,11 +386,19 @@ public final class SnapshotFactory {
 
   private DecisionSnapshot createSnapshot(
       ClusterObserved observed, List<InstanceVote> votes, Supplier<CachedFleetView> fleet) {
+    return ranked(unrankedSnapshot(observed, votes, fleet));
+  }
+
+  private DecisionSnapshot ranked(DecisionSnapshot snapshot) {
+    return snapshot.rankedBy(readiness.apply(snapshot.cluster().id()));
+  }
+
+  private DecisionSnapshot unrankedSnapshot(
+      ClusterObserved observed, List<InstanceVote> votes, Supplier<CachedFleetView> fleet) {
     DecisionContext decisionContext = createContext(observed, fleet);
     return new DecisionSnapshot(
             observed.observations(), observed.diagnosis(), votes, decisionContext, time.nanoTime())
-        .withClosedRegions(closedRegions)
-        .rankedBy(readiness.apply(observed.observations().cluster().id()));
+        .withClosedRegions(closedRegions);
   }
 
   /** Returns whether another instance is waiting for this instance's vote. */
@@ -389,7 +421,7 @@ public final class SnapshotFactory {
         observed.diagnosis().kind().primaryLost() || breaker.isTripped() ? fleet.get() : null;
     return new DecisionContext(
         leadership.leading(),
-        database.status().state() == ControlDatabase.State.READY,
+        database.status().state() == ControlDatabase.State.READY || leadership.reachesDatabase(),
         runningFailovers.contains(observed.observations().cluster().id()),
         Duration.ofNanos(time.nanoTime() - startedNanos),
         sinceLastFailover(observed.observations().cluster().id()),
@@ -407,7 +439,7 @@ public final class SnapshotFactory {
 
   /** Returns the relevant votes, starting with this instance's. */
   public List<InstanceVote> votes(ClusterObserved observed) {
-    return voteExchange.votesFor(observed);
+    return voteExchange.votesFor(observed, breaker.isTripped());
   }
 
   /** Reads which primaries other instances suspect. */

@@ -11,6 +11,7 @@ import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
@@ -48,19 +49,36 @@ final class VoteExchange {
     return suspectedByOthers.contains(cluster);
   }
 
-  List<InstanceVote> votesFor(ClusterObserved observed) {
+  /**
+   * @param breakerTripped whether a failover needs a second vote, whatever the policy
+   */
+  List<InstanceVote> votesFor(ClusterObserved observed, boolean breakerTripped) {
     ClusterId cluster = observed.observations().cluster().id();
     NodeId primaryId = observed.observations().cluster().primary();
     Kind kind = observed.diagnosis().kind();
     if (primaryId == null) {
       return localVotes(kind);
     }
-    boolean needsSeveralVotes = observed.observations().cluster().policy().observersRequired() > 1;
+    boolean needsSeveralVotes =
+        breakerTripped || observed.observations().cluster().policy().observersRequired() > 1;
     if (needsSeveralVotes && isFailure(kind)) {
-      return exchangeVotes(cluster, primaryId, observed);
+      return awaitsVotes(observed)
+          ? exchangeVotes(cluster, primaryId, observed)
+          : exchangeVotesIfStale(cluster, primaryId, observed);
     }
     boolean voteNeeded = kind == Kind.PRIMARY_UNREACHABLE || suspectedByOthers.contains(cluster);
     return voteNeeded ? exchangeVotesIfStale(cluster, primaryId, observed) : localVotes(kind);
+  }
+
+  /** Whether this instance has confirmed the failure, and too few others have. */
+  private boolean awaitsVotes(ClusterObserved observed) {
+    Cluster cluster = observed.observations().cluster();
+    Kind kind = observed.diagnosis().kind();
+    Exchanged last = lastExchanges.get(cluster.id());
+    return (kind == Kind.PRIMARY_DEAD || kind == Kind.WRITES_STALLED)
+        && (last == null
+            || last.votes().stream().filter(vote -> vote.diagnosis() == kind).count()
+                < cluster.policy().observersRequired());
   }
 
   private List<InstanceVote> exchangeVotesIfStale(

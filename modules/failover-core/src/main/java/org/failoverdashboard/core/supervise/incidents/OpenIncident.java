@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.DataLoss;
@@ -45,6 +46,8 @@ public final class OpenIncident {
   private String blockerKey = "";
   private boolean stored;
   private boolean closesLocally;
+  private boolean relapse;
+  private BooleanSupplier leading = () -> true;
 
   /**
    * @param primary the suspected node's name; empty if there is no primary
@@ -69,14 +72,36 @@ public final class OpenIncident {
     this.emitter = emitter;
   }
 
+  /** Marks the events that are emitted while this instance is not the leader. */
+  public OpenIncident withLeadership(BooleanSupplier isLeading) {
+    leading = isLeading;
+    return this;
+  }
+
+  /** Returns the continuation of this recovered incident, for an outage that began at that time. */
+  public OpenIncident relapsedAt(long nanos, String primaryRegion) {
+    OpenIncident next =
+        new OpenIncident(id, cluster, primary, primaryRegion, startNanos, instanceActor, emitter);
+    next.outageSinceNanos = OptionalLong.of(nanos);
+    next.relapse = true;
+    return next;
+  }
+
+  /** Returns whether a failover or switchover was attempted. */
+  public boolean hasActed() {
+    return reportedPhases.contains(IncidentPhase.CONFIRMED)
+        || reportedPhases.contains(IncidentPhase.ORDERED);
+  }
+
   public UUID id() {
     return id;
   }
 
   /** Returns whether the incident has lasted this long. A resumed incident always has. */
   public boolean lasts(Duration minDuration) {
-    return startNanos.isEmpty()
-        || emitter.nanoTime() - startNanos.getAsLong() >= minDuration.toNanos();
+    OptionalLong sinceNanos = relapse ? outageSinceNanos : startNanos;
+    return sinceNanos.isEmpty()
+        || emitter.nanoTime() - sinceNanos.getAsLong() >= minDuration.toNanos();
   }
 
   /**
@@ -163,18 +188,26 @@ public final class OpenIncident {
   private void reportSuspected(String evidence, Map<String, Object> details) {
     if (reportedPhases.add(IncidentPhase.SUSPECTED)) {
       Map<String, Object> payload = new HashMap<>(details);
-      payload.putAll(
-          Map.of("elapsed_ms", 0.0, "primary", primary, "region", region, "evidence", evidence));
+      long sinceNanos = outageSinceNanos.orElseGet(emitter::nanoTime);
+      payload.putAll(Map.of("primary", primary, "region", region, "evidence", evidence));
+      startNanos.ifPresent(start -> payload.put("elapsed_ms", (sinceNanos - start) / 1e6));
       emitter.write(
-          id,
+          relapse ? emitter.newId() : id,
           cluster,
-          type(IncidentPhase.SUSPECTED),
-          emitter.toInstant(startNanos.orElseGet(emitter::nanoTime)),
+          relapse ? IncidentPhase.RELAPSE_TYPE : type(IncidentPhase.SUSPECTED),
+          emitter.toInstant(sinceNanos),
           instanceActor,
           id,
           evidence,
-          payload);
+          withIsolation(payload));
     }
+  }
+
+  private Map<String, Object> withIsolation(Map<String, Object> payload) {
+    if (!leading.getAsBoolean()) {
+      payload.put(IncidentPhase.ISOLATED_FIELD, true);
+    }
+    return payload;
   }
 
   public void confirmed(Decision decision, String evidence) {
@@ -228,7 +261,7 @@ public final class OpenIncident {
     if (phase == IncidentPhase.ORDERED) {
       emitter.emitFirstEvent(id, cluster, type(phase), actor, reason, payload);
     } else {
-      emitter.write(cluster, type(phase), actor, id, reason, payload);
+      emitter.write(cluster, type(phase), actor, id, reason, withIsolation(payload));
     }
   }
 

@@ -79,6 +79,7 @@ public final class RejoinCoordinator {
   private final Optional<RejoinAction> rejoinAction;
   private final EventEmitter emitter;
   private final Time time;
+  private final int maxParallel;
   private final RejoinFailures failures;
   private final Map<NodeId, RejoinSchedule> schedules = new ConcurrentHashMap<>();
 
@@ -95,8 +96,10 @@ public final class RejoinCoordinator {
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
       Optional<RejoinAction> rejoinAction,
+      int maxParallel,
       EventEmitter emitter,
       Time time) {
+    this.maxParallel = maxParallel;
     this.failoverRepository = failoverRepository;
     this.monitoring = monitoring;
     this.leadership = leadership;
@@ -130,18 +133,23 @@ public final class RejoinCoordinator {
         failures.clear(node);
       }
     });
-    for (RejoinCandidate rejoinCandidate : candidates) {
-      Optional<ClusterObservations> cluster =
-          clusters.stream().filter(it -> belongsTo(rejoinCandidate, it.cluster())).findFirst();
-      if (cluster.isPresent()) {
-        reconcile(rejoinCandidate, cluster.get());
-      }
-    }
+    RejoinQueue queue = new RejoinQueue(maxParallel, attemptStartNanos.keySet());
     for (ClusterObservations cluster : clusters) {
+      for (RejoinCandidate candidate : candidates) {
+        if (belongsTo(candidate, cluster.cluster())) {
+          long attempts =
+              Optional.ofNullable(schedules.get(candidate.node()))
+                  .map(RejoinSchedule::attempts)
+                  .orElse(0L);
+          queue.add(
+              cluster, candidate.node(), attempts, () -> reconcile(candidate, cluster, queue));
+        }
+      }
       for (RepointCandidate standby : RepointCandidate.disconnected(cluster)) {
-        reconcile(standby);
+        queue.add(cluster, standby.node().id(), 0, () -> reconcile(standby, queue));
       }
     }
+    queue.runInOrder();
   }
 
   private static Set<NodeId> candidateNodes(
@@ -164,7 +172,13 @@ public final class RejoinCoordinator {
         schedules.remove(node.node().id());
         failures.clear(node.node().id());
       } else {
-        Optional.ofNullable(schedules.get(node.node().id())).ifPresent(it -> it.observe(node));
+        RejoinSchedule schedule = schedules.get(node.node().id());
+        if (schedule != null) {
+          schedule.observe(node);
+          if (schedule.isFailureOutdated(node)) {
+            failures.clear(node.node().id());
+          }
+        }
       }
     }
   }
@@ -176,7 +190,8 @@ public final class RejoinCoordinator {
         && rejoinCandidate.primary().equals(cluster.primary());
   }
 
-  private void reconcile(RejoinCandidate rejoinCandidate, ClusterObservations cluster)
+  private void reconcile(
+      RejoinCandidate rejoinCandidate, ClusterObservations cluster, RejoinQueue queue)
       throws FailoverLogException {
     NodeObservations formerPrimary = cluster.node(rejoinCandidate.node()).orElse(null);
     NodeObservations primary = cluster.primary().orElse(null);
@@ -212,7 +227,11 @@ public final class RejoinCoordinator {
                     ? it.wasAttemptedFor(primary)
                     : it.isRecovering(formerPrimary, primary, time.nanoTime()))
             .isPresent();
-    if (mayModifyNode && !alreadyReported && isRejoinDue(formerPrimary, primary)) {
+    if (mayModifyNode
+        && !alreadyReported
+        // A possible second writer is stopped at once.
+        && (unfenced || mayHoldUniqueRows || isAdmitted(cluster.cluster(), formerPrimary, queue))
+        && isRejoinDue(formerPrimary, primary)) {
       startRejoin(
           new Stranded(
               cluster.cluster(),
@@ -273,7 +292,7 @@ public final class RejoinCoordinator {
    * Rebuilds a diverged standby. Recording the intent verifies that no failover has detached it
    * since.
    */
-  private void reconcile(RepointCandidate standby) throws FailoverLogException {
+  private void reconcile(RepointCandidate standby, RejoinQueue queue) throws FailoverLogException {
     Cluster cluster = standby.cluster().cluster();
     Node node = standby.node();
     if (!standby.hasDiverged(Set.of()) || !mayModify(standby.cluster(), standby.standby())) {
@@ -289,7 +308,8 @@ public final class RejoinCoordinator {
       scheduleFor(node);
       return;
     }
-    if (!isRejoinDue(standby.standby(), standby.primary())) {
+    if (!isAdmitted(cluster, standby.standby(), queue)
+        || !isRejoinDue(standby.standby(), standby.primary())) {
       return;
     }
     try {
@@ -326,6 +346,30 @@ public final class RejoinCoordinator {
         node,
         OpenIncident.type(IncidentPhase.REJOINED),
         reason);
+  }
+
+  /** A user's retry does not wait for a slot. */
+  private boolean isAdmitted(Cluster cluster, NodeObservations observed, RejoinQueue queue) {
+    Node node = observed.node();
+    if (attemptStartNanos.containsKey(node.id())) {
+      return false;
+    }
+    if (queue.hasSlotFor(node.id())
+        || !hasRejoinCommand(node)
+        || failures.isRetryRequested(node.id())) {
+      return true;
+    }
+    RejoinSchedule schedule = scheduleFor(node);
+    if (RejoinSchedule.isReachable(observed) && schedule.shouldReportWait()) {
+      emitEvent(
+          null,
+          cluster,
+          node,
+          "node.rejoin_queued",
+          "%s waits for its rejoin, because at most %d run at once (FAILOVER_REJOIN_PARALLEL)"
+              .formatted(node.name(), maxParallel));
+    }
+    return false;
   }
 
   private boolean isRejoinDue(NodeObservations node, NodeObservations primary) {

@@ -39,6 +39,8 @@ final class RejoinSchedule {
   private @Nullable NodeId upstream;
   private boolean nodeRecovering;
   private boolean attemptFailed;
+  private boolean failedWhileUnreachable;
+  private boolean waitReported;
   private Reachability lowestReachability = Reachability.SERVER;
 
   RejoinSchedule(long nowNanos) {
@@ -78,7 +80,28 @@ final class RejoinSchedule {
 
   synchronized void recordResult(boolean succeeded, long nowNanos) {
     attemptFailed = !succeeded;
+    failedWhileUnreachable = attemptFailed && lowestReachability == Reachability.NONE;
     delayStartNanos = nowNanos;
+  }
+
+  /** Whether the last failure no longer applies, because the host has returned since. */
+  synchronized boolean isFailureOutdated(NodeObservations node) {
+    return failedWhileUnreachable && isReachable(node);
+  }
+
+  /** Returns true only once. */
+  synchronized boolean shouldReportWait() {
+    boolean first = !waitReported;
+    waitReported = true;
+    return first;
+  }
+
+  synchronized long attempts() {
+    return attemptCount;
+  }
+
+  static boolean isReachable(NodeObservations node) {
+    return reachability(node) != Reachability.NONE;
   }
 
   synchronized boolean wasAttemptedFor(NodeObservations primary) {

@@ -45,6 +45,20 @@ public class FailoverQueueTest {
   }
 
   @Test
+  void admitsTwiceAsManyInEachPeriodWhileFailoversWaitForTheNetwork() {
+    List<Long> admitted = new ArrayList<>();
+    for (int period = 0; period < 6; period++) {
+      admitted.add(
+          IntStream.range(0, 300)
+              .filter(n -> isAdmitted(cluster(n, "c%03d".formatted(n))))
+              .count());
+      now += FailoverQueue.SLOT_TIMEOUT.toNanos() + 1;
+    }
+
+    assertThat(admitted).containsExactly(8L, 24L, 56L, 120L, 248L, 300L);
+  }
+
+  @Test
   void hungFailoverLosesItsSlot() {
     IntStream.range(0, FailoverQueue.MAX_CONCURRENT)
         .forEach(number -> isAdmitted(cluster(number, "hangs")));
@@ -104,6 +118,8 @@ public class FailoverQueueTest {
     }
     Cluster untaggedCluster = cluster(100, "mails");
 
+    IntStream.range(0, FailoverQueue.MAX_CONCURRENT)
+        .forEach(number -> failoverQueue.releaseSlot(cluster(number, "begun").id()));
     now += delay.plus(FailoverQueue.SLOT_TIMEOUT).toNanos();
     assertThat(isAdmitted(untaggedCluster)).isFalse();
 

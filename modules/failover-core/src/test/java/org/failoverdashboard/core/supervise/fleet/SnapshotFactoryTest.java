@@ -119,7 +119,7 @@ class SnapshotFactoryTest {
       assertThat(snapshotFactory.cachedSnapshot(fixture.observed()).circumstances().storm())
           .isNotNull();
     }
-    fixture.advance(Duration.ofMillis(9));
+    fixture.advance(Duration.ofMillis(49));
     assertThat(snapshotFactory.suspected()).isZero();
     assertThat(fixture.fleetReads).isEqualTo(1);
 

@@ -39,14 +39,24 @@ class VoteExchangeTest {
   @ParameterizedTest
   @EnumSource(
       value = Kind.class,
-      names = {"WRITES_STALLED", "PRIMARY_SUSPECTED", "PRIMARY_UNREACHABLE", "PRIMARY_DEAD"})
-  void exchangesVotesOnEveryDecisionWhenSeveralAreRequired(Kind kind) {
+      names = {"WRITES_STALLED", "PRIMARY_DEAD"})
+  void exchangesVotesOnEveryDecisionWhileAFailoverWaitsForThem(Kind kind) {
     cluster.observersRequired(2);
 
     votes(kind);
     assertThat(votes(kind)).contains(new InstanceVote("there", Kind.HEALTHY));
 
     assertThat(room.castVotes).containsExactly(kind, kind);
+  }
+
+  @Test
+  void doesNotRepeatASuspicionOnEveryDecision() {
+    cluster.observersRequired(2);
+
+    votes(Kind.PRIMARY_SUSPECTED);
+    votes(Kind.PRIMARY_SUSPECTED);
+
+    assertThat(room.castVotes).hasSize(1);
   }
 
   @Test
@@ -113,7 +123,7 @@ class VoteExchangeTest {
 
   private List<InstanceVote> votes(Kind kind) {
     Diagnosis diagnosis = new Diagnosis(kind, cluster.cluster().primary(), "as the test says");
-    return voteExchange.votesFor(new ClusterObserved(cluster.observations(), diagnosis));
+    return voteExchange.votesFor(new ClusterObserved(cluster.observations(), diagnosis), false);
   }
 
   /** Another observer, "there", to whom everything is well; and a clock. */

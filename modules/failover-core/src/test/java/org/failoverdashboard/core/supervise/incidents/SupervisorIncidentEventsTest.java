@@ -308,7 +308,7 @@ class SupervisorIncidentEventsTest {
   }
 
   @Test
-  void storesTheIncidentWhenTheControlDatabaseReturns() throws InterruptedException {
+  void followerDoesNotOfferItsOwnViewToTheLeader() throws InterruptedException {
     fixture.repository.ownToken = 2;
     fixture.database = State.UNREACHABLE;
     fixture.testCluster.paused();
@@ -317,7 +317,8 @@ class SupervisorIncidentEventsTest {
 
     fixture.database = State.READY;
     supervisor.evaluate();
-    assertThat(fixture.repository.openIncidents).as("should this observer not live").hasSize(1);
+    assertThat(fixture.repository.openIncidents).isEmpty();
+    assertThat(fixture.events).allMatch(event -> event.payload().containsKey("isolated"));
 
     fixture.testCluster = TestCluster.healthy();
     supervisor.evaluate();

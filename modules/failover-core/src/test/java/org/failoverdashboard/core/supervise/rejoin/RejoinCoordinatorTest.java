@@ -704,6 +704,46 @@ class RejoinCoordinatorTest {
     assertThat(fixture.repository.rejoinFailures()).isEmpty();
   }
 
+  @Test
+  void clearsAConnectionFailureOnceTheHostIsBack() throws FailoverLogException {
+    failWhileHostIsDown();
+    assertThat(fixture.repository.rejoinFailures()).hasSize(1);
+
+    fixture.testCluster = failedOver().refuses("alpha");
+    reconcileAfterDelay();
+
+    assertThat(startedRejoins).hasSize(2);
+    assertThat(fixture.repository.rejoinFailures()).isEmpty();
+  }
+
+  @Test
+  void queuesRejoinsBeyondTheLimit() throws FailoverLogException {
+    RejoinCoordinator limited =
+        new RejoinCoordinator(
+            fixture.repository,
+            fixture,
+            fixture.repository,
+            snapshotFactory,
+            PreflightChecks.NONE,
+            Optional.of(this::begin),
+            1,
+            fixture.emitter(),
+            fixture);
+    fixture.testCluster.refuses("gamma");
+    addRejoinCandidate(false);
+    fixture.addRejoinCandidate(INCIDENT_ID, fixture.testCluster.node("gamma").id(), true, false);
+    for (int second = 0; second < 4; second++) {
+      limited.reconcile();
+      fixture.advance(Duration.ofSeconds(1));
+    }
+    assertThat(fixture.eventTypes()).containsExactly("node.rejoin_started", "node.rejoin_queued");
+
+    completeLastRejoin(true);
+    limited.reconcile();
+
+    assertThat(startedRejoins).containsExactly("alpha follows beta", "gamma follows beta");
+  }
+
   private void failWhileHostIsDown() throws FailoverLogException {
     fixture.testCluster = failedOver().fails("alpha", FailureKind.TIMED_OUT);
     addRejoinCandidate(false);
@@ -753,6 +793,7 @@ class RejoinCoordinatorTest {
         snapshotFactory,
         PreflightChecks.NONE,
         rejoinAction,
+        4,
         fixture.emitter(),
         fixture);
   }

@@ -1,8 +1,12 @@
 package org.failoverdashboard.failover.internal.instances;
 
+import static org.failoverdashboard.failover.internal.instances.StatementBatcher.Statement.column;
+
 import jakarta.inject.Inject;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +24,7 @@ import org.failoverdashboard.core.supervise.fleet.Voters;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /** Stores the instances' votes on a primary's health in the control database. */
 @SingletonBean
@@ -32,16 +37,20 @@ public final class JdbcVoteStore implements Voters {
    */
   private static final String CAST_AND_READ_SQL =
       """
-      with cast_now as (
-        insert into vote (cluster_id, observer, about, diagnosis) values (?, ?, ?, ?)
-        on conflict (cluster_id, observer, about)
-          do update set diagnosis = excluded.diagnosis, cast_at = clock_timestamp()
-        returning observer, diagnosis, set_config('synchronous_commit', 'off', true))
-      select observer, diagnosis from cast_now
+      with ballot as (
+        select * from unnest(?::text[]::uuid[], ?::text[]::uuid[], ?::text[])
+          with ordinality given (cluster_id, about, diagnosis, place)),
+      cast_now as (
+        insert into vote (cluster_id, observer, about, diagnosis)
+        select distinct on (cluster_id, about) cluster_id, ?, about, diagnosis
+        from ballot order by cluster_id, about, place desc
+        on conflict (cluster_id, observer, about) do update
+          set diagnosis = excluded.diagnosis, cast_at = clock_timestamp()
+        returning cluster_id, about, observer, set_config('synchronous_commit', 'off', true))
+      select place, observer, diagnosis from ballot join cast_now using (cluster_id, about)
       union all
-      select observer, diagnosis from vote
-      where cluster_id = ? and observer <> ? and about = ?
-        and cast_at > clock_timestamp() - ? * interval '1 ms'
+      select place, observer, vote.diagnosis from ballot join vote using (cluster_id, about)
+      where observer <> ? and cast_at > clock_timestamp() - ? * interval '1 ms'
       """;
 
   private static final String SUSPECTED_CLUSTERS_SQL =
@@ -63,34 +72,48 @@ public final class JdbcVoteStore implements Voters {
       """;
 
   private final DataSource database;
+  private final StatementBatcher batcher;
+  private final StatementBatcher.Statement<List<InstanceVote>> exchange = this::castAll;
   private final String instanceName;
 
   @Inject
-  public JdbcVoteStore(DataSource database, @Setting.Value(Setting.INSTANCE) String instanceName) {
+  public JdbcVoteStore(
+      DataSource database,
+      StatementBatcher batcher,
+      @Setting.Value(Setting.INSTANCE) String instanceName) {
     this.database = database;
+    this.batcher = batcher;
     this.instanceName = instanceName;
   }
 
   @Override
   public List<InstanceVote> castAndRead(ClusterId cluster, NodeId nodeId, Diagnosis diagnosis)
       throws FailoverLogException {
-    UUID clusterId = cluster.value();
     try {
-      return Sql.list(
-          database,
-          CAST_AND_READ_SQL,
-          row -> new InstanceVote(row.getString(1), Diagnosis.Kind.valueOf(row.getString(2))),
-          clusterId,
-          instanceName,
-          nodeId.value(),
-          diagnosis.kind().name(),
-          clusterId,
-          instanceName,
-          nodeId.value(),
-          MAX_VOTE_AGE.toMillis());
+      return batcher.execute(exchange, cluster.value(), nodeId.value(), diagnosis.kind());
     } catch (SQLException failure) {
       throw unavailableError(failure);
     }
+  }
+
+  private List<List<InstanceVote>> castAll(Connection connection, List<@Nullable Object[]> rows)
+      throws SQLException {
+    List<List<InstanceVote>> votes = new ArrayList<>();
+    rows.forEach(_ -> votes.add(new ArrayList<>()));
+    Sql.each(
+        connection,
+        CAST_AND_READ_SQL,
+        row ->
+            votes
+                .get(row.getInt(1) - 1)
+                .add(new InstanceVote(row.getString(2), Diagnosis.Kind.valueOf(row.getString(3)))),
+        column(rows, 0),
+        column(rows, 1),
+        column(rows, 2),
+        instanceName,
+        instanceName,
+        MAX_VOTE_AGE.toMillis());
+    return votes;
   }
 
   @Override

@@ -7,6 +7,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.supervise.fleet.LocalLeaseState;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leader lease: a row in the control database that the leader instance renews.
@@ -49,6 +50,7 @@ public final class LeaderLease extends LocalLeaseState {
   private final DataSource dataSource;
   private final String holderName;
   private final Time time;
+  private volatile @Nullable Long respondedNanos;
 
   /**
    * @param holderName unique to this run of this instance
@@ -71,9 +73,21 @@ public final class LeaderLease extends LocalLeaseState {
   /** Takes the lease or holds it longer. */
   public void renew() throws SQLException {
     long startNanos = time.nanoTime();
-    List<Long> leaseTokens =
-        Sql.list(dataSource, RENEW_SQL, row -> row.getLong(1), NAME, holderName, ttl.toMillis());
-    recordRenewal(startNanos, leaseTokens.isEmpty() ? 0 : leaseTokens.getFirst());
+    try {
+      List<Long> leaseTokens =
+          Sql.list(dataSource, RENEW_SQL, row -> row.getLong(1), NAME, holderName, ttl.toMillis());
+      recordRenewal(startNanos, leaseTokens.isEmpty() ? 0 : leaseTokens.getFirst());
+      respondedNanos = time.nanoTime();
+    } catch (SQLException failure) {
+      respondedNanos = null;
+      throw failure;
+    }
+  }
+
+  @Override
+  public boolean reachesDatabase() {
+    Long last = respondedNanos;
+    return last != null && time.nanoTime() - last < RENEWAL_INTERVAL.multipliedBy(3).toNanos();
   }
 
   /** Releases the lease, so that another instance can take it at once. */

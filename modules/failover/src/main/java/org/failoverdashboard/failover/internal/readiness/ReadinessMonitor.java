@@ -44,6 +44,7 @@ import org.failoverdashboard.core.readiness.SettingComparator;
 import org.failoverdashboard.core.readiness.StandbyRetentionRules;
 import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.failoverdashboard.core.supervise.PreflightChecks;
+import org.failoverdashboard.core.supervise.fleet.FailoverQueue;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.operations.ManagerClient;
@@ -213,7 +214,11 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   /** Starts the checks of the next batch and of new or changed clusters, without waiting. */
   public void checkDueClusters() {
-    List<ClusterObserved> clusters = monitoring.all();
+    List<ClusterObserved> clusters =
+        monitoring
+            .all(); // The first clusters of a lost region must not slow down the failovers of the
+    // last.
+    int rechecks = FailoverQueue.isBusy(clusters, time.nanoTime()) ? 0 : MAX_RECHECKS_PER_TICK;
     known
         .keySet()
         .retainAll(clusters.stream().map(ReadinessMonitor::clusterId).collect(Collectors.toSet()));
@@ -226,7 +231,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         clusters.stream().collect(Collectors.partitioningBy(ReadinessMonitor::isSingleNode));
     Map<ClusterId, ClusterObserved> dueClusters = new LinkedHashMap<>();
     Stream.of(
-            clusters.stream().filter(this::needsRecheck).limit(MAX_RECHECKS_PER_TICK),
+            clusters.stream().filter(this::needsRecheck).limit(rechecks),
             roundRobinBatcher
                 .next(bySingleNode.getOrDefault(false, List.of()), ReadinessMonitor::clusterId)
                 .stream(),

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: a failover that another instance has resumed is never rewritten.
  */
 final class FailoverRedoLog {
-  /** The maximum number of failovers kept. */
-  private static final int MAX_ENTRIES = 100;
+  /** Enough for all failovers of a lost region. */
+  private static final int MAX_ENTRIES = 1_000;
 
   /** Finds failovers that are missing, or are running with only this instance's steps. */
   private static final String UNFINISHED_SQL =

@@ -7,16 +7,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.plan.FailoverClaim;
-import org.failoverdashboard.core.plan.FailoverLog;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -57,15 +51,12 @@ final class FailoverStepStore {
   private final FailoverRedoLog redo;
   private final SecretCipher secretCipher;
   private final String instanceName;
-  private final ThreadFactory threads;
 
   FailoverStepStore(
       LeaseGuardedStatements statements,
       FailoverRedoLog redo,
       SecretCipher secretCipher,
-      String instanceName,
-      ThreadFactory threads) {
-    this.threads = threads;
+      String instanceName) {
     this.statements = statements;
     this.redo = redo;
     this.secretCipher = secretCipher;
@@ -110,45 +101,9 @@ final class FailoverStepStore {
 
   private void writeRows(FailoverClaim claim, List<@Nullable Object[]> rows)
       throws FailoverLogException {
-    FutureTask<Boolean> writeTask =
-        new FutureTask<>(() -> {
-          String failureMessage =
-              "this instance is no longer the leader, or the failover has ended";
-          statements.executeBatch(INSERT_INTENT_SQL, claim.token(), rows, failureMessage);
-          rows.forEach(row -> redo.recordIntent(claim, INSERT_INTENT_SQL, row));
-          return true;
-        });
-    threads.newThread(writeTask).start();
-    awaitWrite(writeTask);
-  }
-
-  /**
-   * The timeouts of the data source are longer, and may pass one after the other: for a kept
-   * connection that is tried first, for a new one, and for the answer.
-   */
-  private static void awaitWrite(FutureTask<Boolean> writeTask) throws FailoverLogException {
-    try {
-      writeTask.get(FailoverLog.WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException failure) {
-      if (failure.getCause() instanceof FailoverLogException logException) {
-        throw logException;
-      }
-      throw new IllegalStateException(failure.getCause());
-    } catch (TimeoutException timeout) {
-      writeTask.cancel(true);
-      String reason =
-          "the control database did not respond within "
-              + FailoverLog.WRITE_TIMEOUT.toMillis()
-              + " ms";
-      throw new FailoverLogException(FailoverLogException.Kind.UNAVAILABLE, reason, timeout);
-    } catch (InterruptedException interrupted) {
-      writeTask.cancel(true);
-      Thread.currentThread().interrupt();
-      throw new FailoverLogException(
-          FailoverLogException.Kind.UNAVAILABLE,
-          "interrupted while waiting for the control database",
-          interrupted);
-    }
+    String failureMessage = "this instance is no longer the leader, or the failover has ended";
+    statements.recordIntents(INSERT_INTENT_SQL, claim.token(), rows, failureMessage);
+    rows.forEach(row -> redo.recordIntent(claim, INSERT_INTENT_SQL, row));
   }
 
   /** Checks that upstreams can be encrypted. */

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -28,6 +27,7 @@ import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.core.supervise.operations.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.operations.PendingOperation;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
+import org.failoverdashboard.failover.internal.instances.StatementBatcher;
 import org.failoverdashboard.failover.internal.operations.DefaultSwitchoverScheduler;
 import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
 import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
@@ -131,36 +131,6 @@ public final class JdbcFailoverRepository
                 confirmed = lost_standby.confirmed or excluded.confirmed
           """;
 
-  /** Ids are UUIDv7: a node with a later one was added after that failover. */
-  private static final String MISSED_REPLACEMENT_SQL =
-      """
-      select 1 from failover missed, (select ?::uuid as id) standby
-      where cluster_id = ? and state = 'COMPLETED' and old_primary = ? and missed.id > standby.id
-        and not exists (
-          select from failover since
-          where since.cluster_id = missed.cluster_id and since.term >= missed.term
-            and state = 'COMPLETED' and old_primary = standby.id)
-        and not exists (
-          select from lost_standby since
-          where since.cluster_id = missed.cluster_id and since.term >= missed.term
-            and node_id = standby.id and confirmed)
-      """;
-
-  /**
-   * A rollback skips unavailable standbys. A leader instance that was suspended can also attach a
-   * standby shortly after it was seen following the primary again.
-   */
-  private static final String ABANDONED_CASCADE_SQL =
-      """
-      select 1 from failover join failover_step on failover_id = failover.id
-      where node_id = ? and cluster_id = ? and target in (?, node_id) and step = 'REPOINT'
-        and state = 'ABANDONED'
-        and (ended_at > clock_timestamp() - interval '10 minutes' or not exists (
-               select from lost_standby since
-               where since.cluster_id = failover.cluster_id and since.term >= failover.term
-                 and since.node_id = failover_step.node_id and confirmed))
-      """;
-
   private static final String CLUSTER_UNCHANGED_CLAUSE =
       """
       where id = ? and term = ? and primary_node = ? and version = ? and not paused
@@ -217,7 +187,6 @@ public final class JdbcFailoverRepository
   /**
    * @param leaseHolder this instance's lease holder name
    * @param onRecovered receives each lost term that was restored
-   * @param threads runs statements that have a short timeout
    */
   public JdbcFailoverRepository(
       DataSource database,
@@ -226,11 +195,11 @@ public final class JdbcFailoverRepository
       Inventory inventory,
       String instanceName,
       Consumer<Cluster> onRecovered,
-      ThreadFactory threads) {
+      StatementBatcher batcher) {
     this.onRecovered = onRecovered;
-    this.statements = new LeaseGuardedStatements(database, leaseHolder);
+    this.statements = new LeaseGuardedStatements(database, batcher, leaseHolder);
     this.redo = new FailoverRedoLog(statements, instanceName);
-    this.steps = new FailoverStepStore(statements, redo, secretCipher, instanceName, threads);
+    this.steps = new FailoverStepStore(statements, redo, secretCipher, instanceName);
     this.upstreams = new StandbyUpstreamStore(database, secretCipher);
     this.queries = new FailoverQueries(statements, inventory);
     this.incidents = new OpenIncidentStore(statements);
@@ -445,17 +414,8 @@ public final class JdbcFailoverRepository
   @Override
   public boolean missedReplacement(ClusterId cluster, NodeId replacedNode, NodeId standby)
       throws FailoverLogException {
-    return !statements
-        .read(
-            MISSED_REPLACEMENT_SQL + "union all " + ABANDONED_CASCADE_SQL,
-            row -> row.getInt(1),
-            standby.value(),
-            cluster.value(),
-            replacedNode.value(),
-            standby.value(),
-            cluster.value(),
-            replacedNode.value())
-        .isEmpty();
+    return statements.execute(
+        LeftoverCascadeQuery.INSTANCE, cluster.value(), replacedNode.value(), standby.value());
   }
 
   @Override

@@ -4,15 +4,17 @@ import static org.failoverdashboard.core.plan.FailoverLogException.Kind.NOT_LEAD
 import static org.failoverdashboard.core.plan.FailoverLogException.Kind.UNAVAILABLE;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.postgres.Transactions;
+import org.failoverdashboard.core.plan.FailoverLog;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.failover.internal.instances.LeaderLease;
+import org.failoverdashboard.failover.internal.instances.StatementBatcher;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +38,14 @@ public final class LeaseGuardedStatements {
   private static final String INTEGRITY_VIOLATION_CLASS = "23";
 
   private final DataSource database;
+  private final StatementBatcher batcher;
   private final String leaseHolder;
 
   /**
    * @param leaseHolder this instance's lease holder name
    */
-  public LeaseGuardedStatements(DataSource database, String leaseHolder) {
+  public LeaseGuardedStatements(DataSource database, StatementBatcher batcher, String leaseHolder) {
+    this.batcher = batcher;
     this.database = database;
     this.leaseHolder = leaseHolder;
   }
@@ -49,7 +53,7 @@ public final class LeaseGuardedStatements {
   /** Returns how many rows were changed. */
   public int update(String sql, long token, @Nullable Object... parameters)
       throws FailoverLogException {
-    return withConnection(connection -> Sql.update(connection, sql, withLease(token, parameters)));
+    return updateWithoutLease(sql, withLease(token, parameters));
   }
 
   /** Whether the control database has the lease as held with that token now. */
@@ -57,19 +61,13 @@ public final class LeaseGuardedStatements {
     return !read(LEASE_HELD_CTE + "select token from held", _ -> true, withLease(token)).isEmpty();
   }
 
-  /** Every row or none; the driver sends a batch as one transaction. */
-  void executeBatch(String sql, long token, List<@Nullable Object[]> rows, String failureMessage)
+  /** Writes every row or none, on a connection that other statements cannot occupy. */
+  void recordIntents(String sql, long token, List<@Nullable Object[]> rows, String failureMessage)
       throws FailoverLogException {
-    int[] updateCounts =
-        withConnection(connection -> {
-          try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            for (@Nullable Object[] row : rows) {
-              Sql.bind(statement, withLease(token, row));
-              statement.addBatch();
-            }
-            return statement.executeBatch();
-          }
-        });
+    List<@Nullable Object[]> guardedRows = rows.stream().map(row -> withLease(token, row)).toList();
+    List<Integer> updateCounts =
+        translate(() ->
+            batcher.executeAll(new Update(sql, true), guardedRows, FailoverLog.WRITE_TIMEOUT));
     for (int updateCount : updateCounts) {
       requireOneRow(updateCount, failureMessage);
     }
@@ -111,18 +109,31 @@ public final class LeaseGuardedStatements {
   /** Reads without need of the lease. */
   <T> List<T> read(String sql, Sql.RowMapper<T> mapper, @Nullable Object... parameters)
       throws FailoverLogException {
-    return withConnection(connection -> Sql.list(connection, sql, mapper, parameters));
+    return translate(() -> Sql.list(database, sql, mapper, parameters));
   }
 
   /** Returns how many rows a statement changed that does not need the lease. */
   int updateWithoutLease(String sql, @Nullable Object... parameters) throws FailoverLogException {
-    return withConnection(connection -> Sql.update(connection, sql, parameters));
+    return execute(new Update(sql, false), parameters);
   }
 
-  private <T> T withConnection(Transactions.Work<T, RuntimeException> work)
+  /** Shares a round trip with the same statement of other clusters. */
+  <R> R execute(StatementBatcher.Statement<R> statement, @Nullable Object... parameters)
       throws FailoverLogException {
-    try (Connection connection = database.getConnection()) {
-      return work.apply(connection);
+    return translate(() -> batcher.execute(statement, parameters));
+  }
+
+  private record Update(String sql, boolean urgent) implements StatementBatcher.Statement<Integer> {
+    @Override
+    public List<Integer> execute(Connection connection, List<@Nullable Object[]> rows)
+        throws SQLException {
+      return Arrays.stream(Sql.updateAll(connection, sql, rows)).boxed().toList();
+    }
+  }
+
+  private static <T> T translate(SqlErrors.Query<T> query) throws FailoverLogException {
+    try {
+      return query.run();
     } catch (SQLException failure) {
       throw translateFailure(failure);
     }

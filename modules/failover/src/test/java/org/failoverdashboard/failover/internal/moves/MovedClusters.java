@@ -32,6 +32,7 @@ import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.failover.api.RegionMoveService;
 import org.failoverdashboard.failover.api.RegionMoveService.ClusterMovePreview;
+import org.failoverdashboard.failover.internal.Batchers;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.PassingTime;
 import org.failoverdashboard.failover.internal.instances.JdbcVoteStore;
@@ -217,7 +218,7 @@ abstract class MovedClusters extends ThreeClusters {
             monitoring,
             new ReadyDatabase(),
             monitoring,
-            new JdbcVoteStore(database, "here"),
+            new JdbcVoteStore(database, Batchers.on(database), "here"),
             new FailoverCircuitBreaker(
                 massFailures, inventory::regions, monitoring, emitter, ANN, time),
             time);

@@ -32,6 +32,7 @@ import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.failover.api.SwitchoverPermission;
 import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.domain.ScheduleDecision;
+import org.failoverdashboard.failover.internal.Batchers;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.LeaderClusterFixture;
 import org.failoverdashboard.failover.internal.PassingTime;
@@ -373,7 +374,7 @@ class AppointmentsIT extends LeaderClusterFixture {
             monitoring,
             new ReadyDatabase(),
             lease,
-            new JdbcVoteStore(database, "here"),
+            new JdbcVoteStore(database, Batchers.on(database), "here"),
             new FailoverCircuitBreaker(massFailures, List::of, lease, emitter, ADMIN, time),
             time);
     return new DefaultSwitchoverScheduler(

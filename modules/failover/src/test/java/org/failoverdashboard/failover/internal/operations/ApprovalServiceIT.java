@@ -28,6 +28,7 @@ import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.Operation.State;
 import org.failoverdashboard.failover.api.OperationService.Request;
+import org.failoverdashboard.failover.internal.Batchers;
 import org.failoverdashboard.failover.internal.OneCluster;
 import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
@@ -248,7 +249,9 @@ class ApprovalServiceIT extends OneCluster {
   }
 
   private List<PendingOperation> pendingOperations() throws FailoverLogException {
-    return new PendingOperationStore(new LeaseGuardedStatements(database, "here")).waiting();
+    return new PendingOperationStore(
+            new LeaseGuardedStatements(database, Batchers.on(database), "here"))
+        .waiting();
   }
 
   private List<String> eventTypes() {

@@ -31,6 +31,7 @@ import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.operations.ManagerClient;
 import org.failoverdashboard.failover.api.ReadinessChanged;
+import org.failoverdashboard.failover.internal.Batchers;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.LeaderClusterFixture;
 import org.failoverdashboard.failover.internal.hosts.FakeHostScript;
@@ -269,7 +270,8 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
             emitter,
             ann,
             this);
-    JdbcVoteStore jdbcVoteStore = new JdbcVoteStore(new PGSimpleDataSource(), "here");
+    JdbcVoteStore jdbcVoteStore =
+        new JdbcVoteStore(new PGSimpleDataSource(), Batchers.on(new PGSimpleDataSource()), "here");
     SnapshotFactory snapshotFactory =
         new SnapshotFactory(this, new ReadyDatabase(), this, jdbcVoteStore, breaker, this);
 

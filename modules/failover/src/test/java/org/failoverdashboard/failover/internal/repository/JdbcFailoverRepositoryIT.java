@@ -8,15 +8,17 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Lsn;
@@ -35,11 +37,11 @@ import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
+import org.failoverdashboard.failover.internal.Batchers;
 import org.failoverdashboard.failover.internal.instances.JdbcVoteStore;
 import org.failoverdashboard.failover.internal.instances.LeaderElection;
 import org.failoverdashboard.failover.internal.instances.LeaderLease;
 import org.failoverdashboard.failover.internal.readiness.OwnershipStore;
-import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -348,8 +350,8 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   void storesDiagnosisVotesSeparatelyPerNode() throws FailoverLogException {
     Diagnosis deadDiagnosis =
         new Diagnosis(Diagnosis.Kind.PRIMARY_DEAD, oldPrimary.id(), "it is dead");
-    JdbcVoteStore localStore = new JdbcVoteStore(database, "here");
-    JdbcVoteStore remoteStore = new JdbcVoteStore(database, "there");
+    JdbcVoteStore localStore = new JdbcVoteStore(database, Batchers.on(database), "here");
+    JdbcVoteStore remoteStore = new JdbcVoteStore(database, Batchers.on(database), "there");
     remoteStore.castAndRead(new ClusterId(CLUSTER), oldPrimary.id(), deadDiagnosis);
 
     assertThat(localStore.castAndRead(new ClusterId(CLUSTER), oldPrimary.id(), deadDiagnosis))
@@ -369,42 +371,26 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     assertThat(repository(first).openIncidents()).isEmpty();
   }
 
-  /** The lease has to be renewed meanwhile, and somebody told. */
   @Test
-  void limitsConnectionsForSimultaneousIncidents() throws SQLException, InterruptedException {
-    JdbcFailoverRepository repository = repository(first);
-    RecordedIncident incident = new RecordedIncident(new UUID(0, 5), new ClusterId(CLUSTER), "old");
-    List<Thread> writerThreads = new ArrayList<>();
-    List<FailoverLogException> failures = Collections.synchronizedList(new ArrayList<>());
-    try (Connection blockingConnection = database.getConnection();
-        Statement lock = blockingConnection.createStatement()) {
-      blockingConnection.setAutoCommit(false);
-      lock.execute("lock table open_incident");
-      for (int i = 0; i < 30; i++) {
-        writerThreads.add(
-            Thread.ofPlatform()
-                .start(() -> {
-                  try {
-                    repository.openIncident(incident);
-                  } catch (FailoverLogException failure) {
-                    failures.add(failure);
-                  }
-                }));
-      }
-      Eventually.holds(
-          "all but four wait for their turn",
-          Duration.ofSeconds(10),
-          () ->
-              writerThreads.stream()
-                      .filter(it -> it.getState() == Thread.State.TIMED_WAITING)
-                      .count()
-                  == 26);
+  void concurrentVotersReceiveTheVotesOnTheirOwnNode() throws Exception {
+    JdbcVoteStore here = new JdbcVoteStore(database, Batchers.on(database), "here");
+    new JdbcVoteStore(database, Batchers.on(database), "there")
+        .castAndRead(new ClusterId(CLUSTER), oldPrimary.id(), diagnosis(Diagnosis.Kind.HEALTHY));
+    List<Callable<Integer>> voters =
+        IntStream.range(0, 100)
+            .<Callable<Integer>>mapToObj(i ->
+                () ->
+                    here.castAndRead(
+                                new ClusterId(CLUSTER),
+                                i % 2 == 0 ? candidate.id() : oldPrimary.id(),
+                                diagnosis(Diagnosis.Kind.PRIMARY_DEAD))
+                            .size()
+                        - i % 2)
+            .toList();
+
+    try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
+      assertThat(executor.invokeAll(voters)).extracting(Future::resultNow).containsOnly(1);
     }
-    for (Thread thread : writerThreads) {
-      thread.join();
-    }
-    assertThat(failures).isEmpty();
-    assertThat(queryLong("select count(*) from open_incident")).isEqualTo(1);
   }
 
   @Test
@@ -537,7 +523,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
       Cluster after = topology.cluster().withTerm(claim.term(), candidate.id());
       repository.intendFence(after, oldPrimary, first.token());
       repository.intendFollow(after, spareStandby, first.token());
-      new JdbcVoteStore(database, "here")
+      new JdbcVoteStore(database, Batchers.on(database), "here")
           .castAndRead(after.id(), oldPrimary.id(), diagnosis(Diagnosis.Kind.HEALTHY));
     }
 
@@ -555,7 +541,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
             new FixedInventory(),
             "first",
             recoveredClusters::add,
-            Thread.ofVirtual().factory());
+            Batchers.on(database));
 
     assertThatThrownBy(keylessRepository::checkEncryption)
         .isInstanceOf(FailoverLogException.class)
@@ -567,8 +553,8 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
 
   @Test
   void readsFailureSuspicionRecordedByAnotherInstance() throws FailoverLogException, SQLException {
-    JdbcVoteStore localStore = new JdbcVoteStore(database, "here");
-    JdbcVoteStore remoteStore = new JdbcVoteStore(database, "there");
+    JdbcVoteStore localStore = new JdbcVoteStore(database, Batchers.on(database), "here");
+    JdbcVoteStore remoteStore = new JdbcVoteStore(database, Batchers.on(database), "there");
     ClusterId clusterId = new ClusterId(CLUSTER);
     assertThat(remoteStore.suspected()).isEmpty();
 

@@ -17,6 +17,7 @@ import org.failoverdashboard.core.api.SynchronousCommitConfig;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverLogException.Kind;
+import org.failoverdashboard.failover.internal.Batchers;
 import org.failoverdashboard.failover.internal.OneCluster;
 import org.failoverdashboard.failover.internal.instances.LeaderLease;
 import org.failoverdashboard.fixtures.FixedInventory;
@@ -76,7 +77,7 @@ abstract class TwoInstancesFixture extends OneCluster {
         inventory,
         lease.holder(),
         recoveredClusters::add,
-        Thread.ofVirtual().factory());
+        Batchers.on(database));
   }
 
   Cluster cluster() {

@@ -52,6 +52,9 @@ public final class SimulatedInstance {
   private static final Duration REEVALUATION_INTERVAL = Duration.ofMillis(250);
   private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
 
+  /** Lets the largest simulated fleet heal within a minute. */
+  private static final int PARALLEL_REJOINS = 32;
+
   private final SimulatedProcess process;
   private final InstanceEnvironment environment;
   private final ControlStatus databaseStatus = new ControlStatus();
@@ -116,6 +119,7 @@ public final class SimulatedInstance {
             snapshotFactory,
             PreflightChecks.NONE,
             Optional.of(environment.rejoinAction()),
+            PARALLEL_REJOINS,
             emitter,
             process.time());
   }

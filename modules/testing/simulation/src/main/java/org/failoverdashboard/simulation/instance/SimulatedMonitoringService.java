@@ -134,7 +134,7 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
   @Override
   public List<ClusterObserved> all() {
     return monitors.values().stream()
-        .map(ClusterMonitor::current)
+        .map(ClusterMonitor::recent)
         .map(this::applyDisabledSafeguard)
         .toList();
   }
@@ -169,7 +169,7 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
           });
     }
     if (allProbed.await(timeout).isEmpty()) {
-      reevaluate();
+      findMonitor(cluster).ifPresent(ClusterMonitor::reevaluate);
     }
   }
 
@@ -182,7 +182,7 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
       record(cluster, node, new ProbeResult.Answered(state), sentNanos);
       return Optional.of(state);
     } catch (NodeException failure) {
-      reevaluate();
+      findMonitor(cluster).ifPresent(ClusterMonitor::reevaluate);
       return Optional.empty();
     }
   }
