@@ -47,7 +47,7 @@ export function after(state, message) {
     case "cluster":
       return { ...next, clusters: replaced(state.clusters, message.cluster) };
     case "incident":
-      return { ...next, incidents: remembered(newest(state.incidents, message.incident), INCIDENTS) };
+      return { ...next, incidents: remembered(newest(state.incidents, message.incident).filter(({ merged }) => !merged), INCIDENTS) };
     case "event":
       return told(message.event) ? { ...next, events: newest(state.events, message.event).slice(0, EVENTS) } : next;
     case "numbers":

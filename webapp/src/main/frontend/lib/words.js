@@ -124,6 +124,7 @@ export const incidentLook = (incident, now) => incidentLooks(incident, now)[0];
 /** A switchover is not a failure, and a temporary block needs no operator. */
 function stateLook(incident, now) {
   const { state, kind } = incident;
+  if (incident.merged) return { word: "Merged", icon: "empty", tone: "idle" };
   if (kind === "SWITCHOVER" && state === "RUNNING") return { word: "Switching over", icon: "starting", tone: "primary" };
   const left = actsIn(incident, now);
   const word = left === 0 ? "Failover starting" : `Automatic failover in ${duration(Math.ceil(left / 1000) * 1000)}`;

@@ -1,14 +1,15 @@
-// Incident page: current status, phases, impact, decisions and steps.
+// Incident page: summary, current status, phases, impact, decisions and steps.
 
 import { soon, start } from "../frame/frame.js";
 import { h, place, show } from "../lib/dom.js";
 import { duration, millis, moment, time } from "../lib/format.js";
 import { Gone } from "../lib/gone.js";
 import { badge } from "../lib/icons.js";
+import { cause, loss, nextAction, outage } from "../lib/incident-summary.js";
 import { headline, isOpen, kindLabel, rpo, running } from "../lib/incidents.js";
-import { ask, clusterPath, subject } from "../lib/links.js";
+import { ask, clusterPath, incidentPath, subject } from "../lib/links.js";
 import { clusterLook, incidentLooks } from "../lib/words.js";
-import { acts, banners, choices, hands } from "../parts/banners.js";
+import { acts, banners, choices, elsewhere, hands } from "../parts/banners.js";
 import { commands } from "../parts/commands.js";
 import { decisions } from "../parts/decisions.js";
 import { feed } from "../parts/feed.js";
@@ -52,10 +53,23 @@ function draw(state, now) {
   show(place("figures"), figures(incident, lasting));
   show(place("phases"), gantt(incident, running(incident) ? lasting : 0, now));
   const events = past.merged(state.events);
-  lostTransactions(incident, events);
-  commands(events.filter((event) => event.incident === id), now);
-  show(place("decisions"), decisions(events.filter((event) => event.incident === id), now, past.missing));
+  const own = events.filter((event) => event.incident === id);
+  show(place("summary"), summary(incident, own, lostTransactions(incident, events, soon), now));
+  commands(own, now);
+  show(place("decisions"), decisions(own, now, past.missing));
   feed(place("events"), events.filter((event) => event.incident === id || near(event, incident)), now, true);
+}
+
+function summary(incident, events, reports, now) {
+  const line = (name, ...content) => h("div", { "data-key": name }, h("dt", null, name), h("dd", null, content));
+  const { merged } = incident;
+  if (merged) return [line("Evidence only", `This record is not counted, because ${merged.reason}. `, merged.into && h("a", { href: incidentPath(merged.into) }, "Open that incident"))];
+  return [
+    line("Cause", cause(incident, events)),
+    line("Client outage", outage(incident, now)),
+    line("Lost transactions", loss(incident, reports)),
+    line("Next action", h("b", null, nextAction(incident, now))),
+  ];
 }
 
 /** Explains why an ended incident is still open. */
@@ -103,8 +117,11 @@ const figures = (incident, lasting) => [
 
 const figure = (name, title, value) => h("div", { class: "counter", "data-key": name, title }, h("dt", null, name), h("dd", null, h("b", null, value)));
 
-/** Once this incident has ended, its banner would only push the review down the page. */
-const otherBanners = (state, ...rest) => banners({ ...state, incidents: state.incidents.filter((each) => each.id !== id || running(each)) }, ...rest);
+/** Banners would push the summary down the page, so only a later incident of this cluster gets one. */
+function otherBanners(state, now) {
+  const later = state.incidents.filter((each) => each.id !== id && each.cluster === stored?.cluster && running(each));
+  return [...banners({ ...state, incidents: later }, now, false), stored && elsewhere(stored.cluster, state, now)];
+}
 
 start({ draw, banners: otherBanners });
 ask(`/incidents/${encodeURIComponent(id)}`).then(learn, (refusal) => show(place("when"), refusal.message));

@@ -24,7 +24,7 @@ function draw(state, now) {
   gone.look(known.values(), state.incidents);
   // An incident of a deleted cluster may have no end time, but is no longer in the live state.
   const live = new Set(state.incidents.map(({ id }) => id));
-  const all = urgentFirst(known.values(), now, (incident) => isOpen(incident) && live.has(incident.id));
+  const all = urgentFirst([...known.values()].filter(({ merged }) => !merged), now, (incident) => isOpen(incident) && live.has(incident.id));
   const today = calendar(now);
   place("list-table").hidden = all.length === 0;
   showList(place("list"), all, ({ id }) => id, (incident) => [incident, today, incidentLook(incident, now).word], (incident) => row(incident, now));

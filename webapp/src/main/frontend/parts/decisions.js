@@ -3,13 +3,14 @@
 import { h } from "../lib/dom.js";
 import { bytes, time } from "../lib/format.js";
 import { icon } from "../lib/icons.js";
+import { mergedEvents } from "../lib/incident-summary.js";
 import { diagnosisLook } from "../lib/words.js";
 
 const decided = ({ payload, actor }) => actor.kind === "rule" || Boolean(payload?.rule);
 
 /** @param missing why not all events are known; null when they are */
 export function decisions(events, now, missing) {
-  const found = events.filter(decided).reverse();
+  const found = mergedEvents(events.filter(decided).reverse());
   if (found.length === 0) return [h("p", { class: "nothing", "data-key": "none" }, missing ?? "No decisions were recorded for this incident.")];
   return found.map((event) => decision(event, now));
 }
@@ -19,7 +20,7 @@ function decision(event, now) {
   return h(
     "article",
     { class: "decision", "data-key": event.id, "data-rule": rule ?? event.actor.name },
-    h("header", null, h("code", { class: "rule" }, rule ?? event.actor.name), h("span", { class: "type" }, event.type), h("span", { class: "quiet" }, time(event.at, now, true))),
+    h("header", null, h("code", { class: "rule" }, rule ?? event.actor.name), h("span", { class: "type" }, event.type), h("span", { class: "quiet" }, time(event.at, now, true), event.count > 1 && `, ${event.count} times`)),
     h("p", null, event.reason),
     list("Votes", votes, ({ observer, diagnosis }) => [h("b", null, observer), ` reports ${diagnosisLook(diagnosis).word.toLowerCase()}`]),
     list("Blocked by", vetoes, (veto) => (veto.guard ? [h("code", null, veto.guard), ` ${veto.reason}`, veto.override && h("span", { class: "quiet" }, ` ${veto.override}`)] : h("code", null, veto))),

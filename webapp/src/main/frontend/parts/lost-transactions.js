@@ -8,18 +8,21 @@ import { mayChange } from "../lib/rights.js";
 const SHOWN = 200;
 const COUNTS = ["inserts", "updates", "deletes"];
 let loadedFor = null;
+let loaded = [];
 
-/** Loads the reports, and reloads them when the incident changes or a new report is announced. */
-export function lostTransactions(incident, events) {
+/** Returns the reports loaded so far, and reloads them when the incident changes or a new report is announced. */
+export function lostTransactions(incident, events, onLoaded) {
   const announced = events.filter((event) => event.incident === incident.id && event.type === "node.diverged_wal_saved");
   const version = `${announced.length} ${incident.rpo_bytes}`;
-  if (loadedFor === version) return;
+  if (loadedFor === version) return loaded;
   loadedFor = version;
   const present = (visible, content, reports = []) => {
     if (loadedFor !== version) return;
     place("lost").hidden = !visible;
     place("lost-title").textContent = title(reports);
     show(place("lost-reports"), content);
+    loaded = reports;
+    onLoaded();
   };
   ask(`/incidents/${incident.id}/lost-transactions`).then(
     ({ items }) => items.length
@@ -27,6 +30,7 @@ export function lostTransactions(incident, events) {
       : present(incident.rpo_bytes > 0, h("p", { class: "quiet" }, "No report is available. It is created when the rejoin command runs rejoin.sh on the former primary.")),
     (error) => present(true, h("p", null, `Cannot load the report. ${error.message}`)),
   );
+  return loaded;
 }
 
 export const title = (reports) => `${reports.length && reports.every((each) => each.loss_excluded) ? "Unacknowledged" : "Lost"} transactions`;

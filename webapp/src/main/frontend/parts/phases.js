@@ -19,7 +19,7 @@ function step(phase, before) {
   const took = before ? `+${millis(phase.elapsed_ms - before.elapsed_ms)}` : "";
   return h(
     "li",
-    { class: `step done${phase.phase === "BLOCKED" ? " blocked" : ""}`, "data-key": phase.phase, "data-phase": phase.phase, title: phase.reason },
+    { class: `step done${phase.phase === "BLOCKED" ? " blocked" : ""}`, "data-key": `${phase.phase} ${phase.at}`, "data-phase": phase.phase, title: phase.reason },
     h("span", { class: "phase" }, phaseWord(phase.phase)),
     h("span", { class: "elapsed" }, millis(phase.elapsed_ms)),
     h("span", { class: "took" }, took),

@@ -115,6 +115,7 @@ final class HistoricalViewIT {
   void replaySliderShowsSameStatesAsLiveUpdates() {
     browsers.push(new DashboardBrowser(system, BrowserProfile.LIGHT));
     browser().signIn("/incidents/" + incident).awaitLive();
+    browser().find("#replay > summary").click();
     Locator slider = browser().find("#player input[type=range]");
     assertThat(slider).isVisible();
     Instant from = incidentStart().minusSeconds(15);
@@ -246,6 +247,7 @@ final class HistoricalViewIT {
     browser().signIn("/incidents/" + incident).awaitLive();
     JsonNode before = get("");
 
+    browser().find("#other-policy > summary").click();
     browser().find("#redecide-max_loss_bytes").fill("much");
     browser().find("#redecide [type=submit]").click();
     assertThat(browser().find("#redecide .redecided")).not().isEmpty();

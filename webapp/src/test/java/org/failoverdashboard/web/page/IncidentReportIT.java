@@ -89,6 +89,10 @@ final class IncidentReportIT extends BrowserFaultTestBase {
           .hasText("Open: data loss not reviewed, not protected yet");
       dashboardBrowser.open("/incidents/" + id + "#loss-review").awaitLive();
       assertThat(dashboardBrowser.find("#protection")).isVisible();
+      assertThat(dashboardBrowser.find("#summary"))
+          .containsText(
+              Pattern.compile(
+                  "Cause.*confirmed by.*without writes.*Lost transactions.*record the review"));
       checkPage("incident-open");
     } finally {
       replication.heal();

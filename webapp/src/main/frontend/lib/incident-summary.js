@@ -1,0 +1,69 @@
+// What the incident page opens with, and its merged rows. Pure.
+
+import { bytes, duration, ended, millis } from "./format.js";
+import { actsIn, running, waits } from "./incidents.js";
+
+/**
+ * Merges each run of waiting phases into one row, which lists every reason once, the current one first.
+ * @returns the phases, each with `reasons`
+ */
+export function mergedPhases(phases) {
+  const rows = [];
+  for (const phase of phases) {
+    const last = rows.at(-1);
+    if (last?.phase === phase.phase) last.reasons = [phase.reason, ...last.reasons.filter((reason) => reason !== phase.reason)];
+    else rows.push({ ...phase, reasons: [phase.reason] });
+  }
+  return rows;
+}
+
+/** Keeps the first of the events with the same type and reason, and adds their `count`. */
+export function mergedEvents(events) {
+  const rows = new Map();
+  for (const event of events) {
+    const key = `${event.type} ${event.reason}`;
+    const row = rows.get(key) ?? { ...event, count: 0 };
+    rows.set(key, { ...row, count: row.count + 1 });
+  }
+  return [...rows.values()];
+}
+
+/** Prefers the confirmed evidence to the first symptom. */
+export function cause({ phases }, events) {
+  const confirmed = events.find(({ type }) => type === "incident.confirmed")?.payload.evidence;
+  const first = phases[0];
+  return first?.phase === "ORDERED" ? `Requested: ${ended(first.reason)}` : ended(confirmed ?? first?.reason ?? "Unknown");
+}
+
+/** Describes how long clients could not write. The time before a relapse does not count. */
+export function outage(incident, now) {
+  const { phases, client_outage_ms: clientMs, rto_ms: rtoMs, ended_at: endedAt } = incident;
+  const starts = phases.filter(({ phase }) => phase === "SUSPECTED" || phase === "QUIESCED");
+  if (starts.length === 0 && rtoMs === null) return "None. Writes were not stopped.";
+  const relapses = phases.filter(({ phase }, at) => at > 0 && phase === "SUSPECTED");
+  const earlierMs = relapses.reduce((sum, relapse, at) => sum + phases[phases.indexOf(relapse) - 1].elapsed_ms - starts[at].elapsed_ms, 0);
+  const periods = relapses.length > 0 ? `, in ${relapses.length + 1} periods` : "";
+  if (clientMs > 0) return `${millis(earlierMs + clientMs)} until the client address accepted writes again${periods}.`;
+  if (rtoMs !== null) return `${millis(earlierMs + rtoMs)} without writes${periods}.`;
+  const lastMs = Math.max(0, (endedAt ? Date.parse(endedAt) : now) - Date.parse(starts.at(-1).at));
+  return `Up to ${duration(earlierMs + lastMs)}${endedAt ? "" : " so far"}${periods}.`;
+}
+
+/** @param reports the lost-transactions reports of the former primaries */
+export function loss({ new_primary: promoted, rpo_bytes: missing, loss_excluded: excluded, loss_unreviewed: due, loss_review: review }, reports) {
+  const counted = reports.filter((report) => !report.loss_excluded);
+  if (counted.length > 0) return counted.map(({ summary, node }) => `${summary} on ${node}.`).join(" ");
+  if (!promoted) return "None. No standby was promoted.";
+  if (missing > 0) return `Not counted. ${promoted} lacked at least ${bytes(missing)} of WAL.`;
+  if (excluded === false || due || review) return "Unknown. A loss cannot be ruled out.";
+  return missing === 0 ? "None." : "Not recorded.";
+}
+
+export function nextAction(incident, now) {
+  const delay = actsIn(incident, now);
+  if (running(incident) && delay !== null) return `None. The failover starts in ${duration(delay)}, unless the primary returns.`;
+  if (waits(incident, now)) return `An operator must act: ${ended(incident.phases.at(-1).reason)}`;
+  if (running(incident)) return "None yet. Failover Dashboard is handling the incident.";
+  if (incident.loss_unreviewed) return "Check what was lost, and record the review below.";
+  return incident.awaiting_protection ? "Check that the cluster becomes protected again; see its current status below." : "None.";
+}

@@ -1,0 +1,43 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { millis } from "../lib/format.js";
+import { cause, loss, mergedEvents, mergedPhases, nextAction, outage } from "../lib/incident-summary.js";
+
+const phase = (name, ms, reason = name) => ({ phase: name, elapsed_ms: ms, at: new Date(ms).toISOString(), reason });
+const FAILOVER = { state: "RESOLVED", ended_at: new Date(30_000).toISOString(), new_primary: "b", rto_ms: 4000, rpo_bytes: 0, loss_excluded: true, phases: [phase("SUSPECTED", 0, "a is slow")] };
+
+test("alternating reasons to wait share one row", () => {
+  const rows = mergedPhases([phase("SUSPECTED", 0), ...["x", "y", "x", "y"].map((reason, at) => phase("BLOCKED", at + 1, reason)), phase("CONFIRMED", 9)]);
+  assert.deepEqual(rows.map(({ elapsed_ms: ms, reasons }) => [ms, reasons]), [[0, ["SUSPECTED"]], [1, ["y", "x"]], [9, ["CONFIRMED"]]]);
+});
+
+test("repeated events are counted", () => {
+  const rows = mergedEvents(["x", "y", "x"].map((reason, id) => ({ id, type: "incident.blocked", reason })));
+  assert.deepEqual(rows.map(({ id, count }) => [id, count]), [[0, 2], [1, 1]]);
+});
+
+test("the cause is the confirmed evidence once it is known", () => {
+  assert.equal(cause(FAILOVER, []), "a is slow.");
+  assert.equal(cause(FAILOVER, [{ type: "incident.confirmed", payload: { evidence: "a is down" } }]), "a is down.");
+});
+
+test("the outage excludes the time before a relapse", () => {
+  const phases = [phase("SUSPECTED", 0), phase("RECOVERED", 2000), phase("SUSPECTED", 9000)];
+  assert.equal(outage({ ...FAILOVER, phases }, 0), `${millis(6000)} without writes, in 2 periods.`);
+  assert.match(outage({ ...FAILOVER, rto_ms: null, ended_at: null }, 5000), /^Up to .* so far\.$/);
+  assert.match(outage({ ...FAILOVER, rto_ms: null, phases: [phase("ORDERED", 0)] }, 0), /^None/);
+});
+
+test("counted transactions replace the WAL size, and an unproved loss is never none", () => {
+  const lossy = { ...FAILOVER, rpo_bytes: 10_900, loss_excluded: false };
+  assert.equal(loss(lossy, [{ summary: "58 transactions in 1 table", node: "a" }]), "58 transactions in 1 table on a.");
+  assert.match(loss(lossy, []), /^Not counted/);
+  assert.match(loss({ ...lossy, rpo_bytes: 0 }, []), /^Unknown/);
+  assert.equal(loss(FAILOVER, [{ loss_excluded: true }]), "None.");
+});
+
+test("the next action follows the state", () => {
+  assert.equal(nextAction(FAILOVER, 0), "None.");
+  assert.match(nextAction({ ...FAILOVER, loss_unreviewed: true, awaiting_protection: true }, 0), /review/);
+  assert.equal(nextAction({ ...FAILOVER, state: "BLOCKED", ended_at: null, phases: [phase("BLOCKED", 0, "it is paused")] }, 0), "An operator must act: it is paused.");
+});
