@@ -96,5 +96,12 @@ final class FailoverContainer implements Extension {
     Duration duration(InjectionPoint point) {
       return Duration.parse(text(point));
     }
+
+    @Produces
+    @Setting.Value(Setting.CONF)
+    int number(InjectionPoint point) {
+      Setting setting = point.getAnnotated().getAnnotation(Setting.Value.class).value();
+      return Integer.parseInt(optionalText(point).orElse(setting.defaultText()));
+    }
   }
 }

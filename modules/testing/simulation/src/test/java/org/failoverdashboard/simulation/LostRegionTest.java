@@ -147,8 +147,8 @@ final class LostRegionTest {
       if (trouble.tripsCircuitBreaker) {
         fleet.stage.run(8);
         if (trouble == Trouble.TWO_AT_ONCE) {
-          fleet.assertWithin(
-              30, "every cluster is served elsewhere", fleet::areAllPrimariesElsewhere);
+          // The other region had no instance, so its clusters still need all three votes.
+          fleet.assertWithin(30, "no primary is left in " + region, fleet::hasLeftHomeRegion);
         } else {
           assertThat(fleet.hasNoFailover()).isTrue();
         }
@@ -272,6 +272,11 @@ final class LostRegionTest {
 
     boolean hasNoFailover() {
       return clusters.stream().allMatch(spec -> stage.simulationRun.recorded(spec).term() == 1);
+    }
+
+    boolean hasLeftHomeRegion() {
+      List<SimulatedServer> lostServers = servers(homeRegion);
+      return clusters.stream().map(stage.simulationRun::published).noneMatch(lostServers::contains);
     }
 
     boolean areAllPrimariesElsewhere() {
