@@ -63,6 +63,7 @@
     <jackson.version>2.22.4</jackson.version>
     <commons-io.version>2.20.0</commons-io.version>
     <picocli.version>4.7.7</picocli.version>
+    <hikari.version>7.1.0</hikari.version>
     <jspecify.version>1.0.0</jspecify.version>
     <embedded.postgres.version>18.6.0</embedded.postgres.version>
     <earlier.postgres.version>17.11.0</earlier.postgres.version>

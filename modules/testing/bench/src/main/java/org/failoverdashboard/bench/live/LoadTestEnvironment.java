@@ -30,7 +30,7 @@ import org.failoverdashboard.launcher.LauncherException;
  * Runs one or two Failover Dashboard instances and the servers that they monitor in a load
  * benchmark.
  */
-final class LoadTestEnvironment implements AutoCloseable {
+public final class LoadTestEnvironment implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
   private static final Duration HEALTHY_TIMEOUT = Duration.ofMinutes(3);
   private static final double MIN_HEALTHY_RATIO = 0.98;
@@ -159,7 +159,7 @@ final class LoadTestEnvironment implements AutoCloseable {
     }
   }
 
-  static long countHealthy(DashboardClient client) {
+  public static long countHealthy(DashboardClient client) {
     JsonNode clusters = client.get("/api/v1/status").path("clusters");
     return clusters
         .valueStream()

@@ -23,8 +23,8 @@ import org.failoverdashboard.regions.api.policy.TimingProfile;
 
 /**
  * Implements {@code ./failover bench three-regions}: each region of the reference deployment fails
- * in turn while clients write. It fails on a lost row, a second writer or a cluster that does not
- * recover. A missed time target is only reported.
+ * in turn with all three primaries, while clients write. It fails on a lost row, a second writer or
+ * a cluster that does not recover. A missed time target is only reported.
  */
 public final class ThreeRegionsBench {
   private static final List<String> SCENARIOS =
@@ -224,34 +224,17 @@ public final class ThreeRegionsBench {
     awaitRecovery();
   }
 
-  /**
-   * Like the floor, a round has one promotion. Several at once would measure this machine's CPU.
-   */
-  private ClusterClients placeOnePrimaryIn(int region) {
-    ClusterClients chosenCluster =
-        clusters.stream()
-            .filter(cluster -> cluster.primaryRegion() == region)
-            .findFirst()
-            .orElse(clusters.get(region - 1));
-    deployment.movePrimary(chosenCluster, region);
-    for (ClusterClients cluster : clusters) {
-      if (cluster != chosenCluster && cluster.primaryRegion() == region) {
-        deployment.movePrimary(cluster, otherRegions(region).get(cluster.clusterNumber() % 2));
-      }
-    }
-    awaitRecovery();
-    return chosenCluster;
-  }
-
   private void failRegion(String scenario, int region) {
-    ClusterClients affectedCluster = placeOnePrimaryIn(region);
-    deployment.await("a half-full WAL segment", affectedCluster::fillHalfOfSegment);
+    clusters.forEach(cluster -> deployment.movePrimary(cluster, region));
+    awaitRecovery();
+    clusters.forEach(
+        cluster -> deployment.await("a half-full WAL segment", cluster::fillHalfOfSegment));
     context.pause(SETTLE_TIME);
     boolean hasControlPrimary = deployment.hasControlPrimary(region);
     if (hasControlPrimary && distant) {
       deployment.await(
           "readiness to detect the control primary's region",
-          () -> deployment.warnsOfSharedRegion(affectedCluster.clusterNumber()));
+          () -> deployment.warnsOfSharedRegion(clusters.getFirst().clusterNumber()));
     }
     boolean hasLeader = deployment.leaderRegion() == region;
     boolean regionDown = scenario.equals("down");

@@ -13,6 +13,8 @@ enum ColumnType {
   BOOL(16, 1),
   INT4(23, 4),
   TEXT(25, -1),
+  /** A type that the driver always requests as text. */
+  NAME_ARRAY(1003, -1),
   TIMESTAMPTZ(1184, 8);
 
   private static final DateTimeFormatter TIMESTAMP_FORMAT =
@@ -46,7 +48,7 @@ enum ColumnType {
     String text =
         switch (this) {
           case BOOL -> (Boolean) value ? "t" : "f";
-          case INT4, TEXT -> value.toString();
+          case INT4, TEXT, NAME_ARRAY -> value.toString();
           case TIMESTAMPTZ -> TIMESTAMP_FORMAT.format((Instant) value);
         };
     to.put(text.getBytes(StandardCharsets.UTF_8));
@@ -56,7 +58,7 @@ enum ColumnType {
     switch (this) {
       case BOOL -> to.put((byte) ((Boolean) value ? 1 : 0));
       case INT4 -> to.putInt((Integer) value);
-      case TEXT -> sendText(value, to);
+      case TEXT, NAME_ARRAY -> sendText(value, to);
       case TIMESTAMPTZ -> to.putLong(ChronoUnit.MICROS.between(POSTGRES_EPOCH, (Instant) value));
     }
   }

@@ -1,31 +1,39 @@
 package org.failoverdashboard.bench.servers;
 
 import java.time.Instant;
-import org.failoverdashboard.common.postgres.Lsn;
+import java.util.List;
+import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.Time;
 
-/**
- * The state of a fake primary without standbys. Only the read-only flag is changed by another
- * thread.
- */
+/** The state of a fake server. Other threads only make it read-only or isolate it. */
 final class FakePostgres implements NodeServers.Group {
-  /** WAL of a transaction that holds one empty message, in bytes. */
-  private static final int WAL_BYTES_PER_WRITE = 112;
 
   private final int serverNumber;
   private final int firstNodeIndex;
   private final int nodeCount;
-  private final int port;
+
   private final Time time;
   private final Instant startedAt;
-  private Lsn walPosition = Lsn.parse("0/3000060");
+
   private volatile boolean readOnly;
+  private final FakeReplication replication;
 
   FakePostgres(int serverNumber, int firstNodeIndex, int nodeCount, int port, Time time) {
+    this(
+        serverNumber,
+        firstNodeIndex,
+        nodeCount,
+        new FakeReplication("", new HostPort("0.0.0.0", port), List.of(), time),
+        time);
+  }
+
+  /** Servers with the same number have the same system identifier. */
+  FakePostgres(
+      int serverNumber, int firstNodeIndex, int nodeCount, FakeReplication replication, Time time) {
     this.serverNumber = serverNumber;
     this.firstNodeIndex = firstNodeIndex;
     this.nodeCount = nodeCount;
-    this.port = port;
+    this.replication = replication;
     this.time = time;
     this.startedAt = time.now();
   }
@@ -42,7 +50,7 @@ final class FakePostgres implements NodeServers.Group {
 
   @Override
   public int port() {
-    return port;
+    return replication.address().port();
   }
 
   @Override
@@ -71,12 +79,10 @@ final class FakePostgres implements NodeServers.Group {
   }
 
   String position() {
-    return walPosition.toString();
+    return replication.position();
   }
 
-  /** Returns where the write ended. */
-  String write() {
-    walPosition = new Lsn(walPosition.bytes() + WAL_BYTES_PER_WRITE);
-    return position();
+  FakeReplication replication() {
+    return replication;
   }
 }

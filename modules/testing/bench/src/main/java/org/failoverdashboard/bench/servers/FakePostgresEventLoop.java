@@ -11,12 +11,20 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.locks.LockSupport;
+import org.failoverdashboard.common.time.Time;
 
 /** The event loop that serves all fake PostgreSQL servers. */
 final class FakePostgresEventLoop implements AutoCloseable {
   private static final int BUFFER_SIZE = 1 << 16;
   private static final byte[] NO_BYTES = {};
+  private static final Duration TICK = Duration.ofMillis(2);
+  private static final Duration WAIT_POLL_INTERVAL = Duration.ofMillis(20);
 
   /** Every node may be connected to at once. */
   private static final int ACCEPT_BACKLOG = 4_096;
@@ -26,6 +34,10 @@ final class FakePostgresEventLoop implements AutoCloseable {
   private final ByteBuffer outputBuffer = ByteBuffer.allocateDirect(BUFFER_SIZE);
   private final ServerMessages messages = new ServerMessages(outputBuffer);
   private final Thread thread = Thread.ofPlatform().daemon().name("stand-ins").unstarted(this::run);
+  private final Queue<Reply> replies =
+      new PriorityQueue<>(Comparator.comparingLong(Reply::dueNanos));
+  private final Duration roundTrip;
+  private final Time time;
   private volatile boolean stopped;
 
   /** A session, and the beginning of a message of which the rest has not come yet. */
@@ -38,7 +50,14 @@ final class FakePostgresEventLoop implements AutoCloseable {
     }
   }
 
-  FakePostgresEventLoop() {
+  private record Reply(SelectionKey key, StandInSession session, ByteBuffer bytes, long dueNanos) {}
+
+  /**
+   * @param roundTrip delays each response; if zero, no statement waits either
+   */
+  FakePostgresEventLoop(Duration roundTrip, Time time) {
+    this.roundTrip = roundTrip;
+    this.time = time;
     try {
       selector = Selector.open();
     } catch (IOException e) {
@@ -51,7 +70,9 @@ final class FakePostgresEventLoop implements AutoCloseable {
       ServerSocketChannel serverChannel = ServerSocketChannel.open();
       serverChannel.configureBlocking(false);
       serverChannel.register(selector, SelectionKey.OP_ACCEPT, server);
-      serverChannel.bind(new InetSocketAddress("0.0.0.0", server.port()), ACCEPT_BACKLOG);
+      serverChannel.bind(
+          new InetSocketAddress(server.replication().address().host(), server.port()),
+          ACCEPT_BACKLOG);
     }
     thread.start();
   }
@@ -59,13 +80,41 @@ final class FakePostgresEventLoop implements AutoCloseable {
   private void run() {
     try {
       while (!stopped) {
-        selector.select(this::handleReadyKey);
+        if (roundTrip.isZero()) {
+          selector.select(this::handleReadyKey);
+        } else {
+          // Fewer wake-ups leave more of the CPU to the instances.
+          LockSupport.parkNanos(TICK.toNanos());
+          selector.selectNow(this::handleReadyKey);
+          sendDueReplies();
+        }
       }
       for (SelectionKey key : selector.keys()) {
         key.channel().close();
       }
     } catch (IOException e) {
       throw new UncheckedIOException("The fake servers have stopped", e);
+    }
+  }
+
+  private void sendDueReplies() {
+    long now = time.nanoTime();
+    while (!replies.isEmpty() && replies.element().dueNanos() <= now) {
+      Reply reply = replies.remove();
+      if (!reply.key().isValid() || reply.session().server.replication().isIsolated()) {
+        continue;
+      }
+      try {
+        if (reply.session().statements.hasCompleted()) {
+          ((SocketChannel) reply.key().channel()).write(reply.bytes());
+        } else {
+          replies.add(
+              new Reply(
+                  reply.key(), reply.session(), reply.bytes(), now + WAIT_POLL_INTERVAL.toNanos()));
+        }
+      } catch (IOException _) {
+        closeConnection(reply.key());
+      }
     }
   }
 
@@ -103,11 +152,25 @@ final class FakePostgresEventLoop implements AutoCloseable {
     if (channel.read(input) <= 0) {
       return false;
     }
+    if (client.session.server.replication().isIsolated()) {
+      return true;
+    }
     outputBuffer.clear();
     boolean keepOpen = client.session.processInput(input.flip());
     client.partialMessage = input.hasRemaining() ? new byte[input.remaining()] : NO_BYTES;
     input.get(client.partialMessage);
-    channel.write(outputBuffer.flip());
+    if (roundTrip.isZero()) {
+      channel.write(outputBuffer.flip());
+    } else {
+      ByteBuffer bytes =
+          ByteBuffer.allocate(outputBuffer.position()).put(outputBuffer.flip()).flip();
+      replies.add(
+          new Reply(
+              channel.keyFor(selector),
+              client.session,
+              bytes,
+              time.nanoTime() + roundTrip.toNanos()));
+    }
     return keepOpen && !outputBuffer.hasRemaining();
   }
 
@@ -148,9 +211,11 @@ final class FakePostgresEventLoop implements AutoCloseable {
 
     private final ServerMessages messages;
     private final FakePostgresStatements statements;
+    private final FakePostgres server;
     private boolean authenticated;
 
     StandInSession(FakePostgres server, ServerMessages messages) {
+      this.server = server;
       this.messages = messages;
       this.statements = new FakePostgresStatements(server, messages);
     }

@@ -5,10 +5,15 @@ import static org.failoverdashboard.bench.servers.ColumnType.INT4;
 import static org.failoverdashboard.bench.servers.ColumnType.TEXT;
 import static org.failoverdashboard.bench.servers.ColumnType.TIMESTAMPTZ;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,48 +22,80 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tag the command tag (PostgreSQL manual, 55.7, CommandComplete)
  * @param columns empty for a command
+ * @param effect applied before the rows are read
+ * @param completes polled until the response may be sent
  */
-record FakePostgresResponse(String tag, List<Column> columns) {
-  /** A column, and its value in the only row. */
-  record Column(ColumnType type, Function<FakePostgres, @Nullable Object> value) {}
+record FakePostgresResponse(
+    String tag,
+    List<Column> columns,
+    List<List<Column>> rows,
+    Consumer<FakeReplication> effect,
+    Predicate<FakeReplication> completes) {
+  /** A column, and its value in a row. */
+  record Column(String name, ColumnType type, Function<FakePostgres, @Nullable Object> value) {
+    Column(ColumnType type, Function<FakePostgres, @Nullable Object> value) {
+      this("?column?", type, value);
+    }
+  }
 
-  private record Known(String mark, FakePostgresResponse answer) {}
+  FakePostgresResponse(String tag, List<Column> columns) {
+    this(tag, columns, tag.equals(ONE_ROW_TAG) ? List.of(columns) : List.of(), _ -> {}, _ -> true);
+  }
+
+  FakePostgresResponse after(Consumer<FakeReplication> change) {
+    return new FakePostgresResponse(tag, columns, rows, change, completes);
+  }
+
+  FakePostgresResponse when(Predicate<FakeReplication> condition) {
+    return new FakePostgresResponse(tag, columns, rows, effect, condition);
+  }
+
+  private FakePostgresResponse andRow(Column... second) {
+    return new FakePostgresResponse(
+        "SELECT 2", columns, List.of(columns, List.of(second)), effect, completes);
+  }
+
+  record Known(String mark, FakePostgresResponse answer) {}
 
   private static final String ONE_ROW_TAG = "SELECT 1";
 
   private static final Set<String> COMMANDS = Set.of("BEGIN", "COMMIT", "ROLLBACK", "SET", "DO");
 
+  static final Column POSITION = new Column(TEXT, FakePostgres::position);
+  private static final Column STANDBY_POSITION =
+      state(TEXT, it -> it.inRecovery() ? it.position() : null);
+
   /** The columns are those that {@code NodeProbe} of the monitoring reads. */
   private static final FakePostgresResponse PROBE_RESPONSE =
       row(
-          constant(BOOL, false),
-          new Column(TEXT, FakePostgres::position),
-          nullColumn(TEXT),
-          nullColumn(TEXT),
-          constant(INT4, 1),
-          nullColumn(TEXT),
-          nullColumn(TEXT),
-          nullColumn(INT4),
-          nullColumn(INT4),
-          nullColumn(INT4),
-          nullColumn(TEXT),
+          state(BOOL, FakeReplication::inRecovery),
+          POSITION,
+          STANDBY_POSITION,
+          STANDBY_POSITION,
+          state(INT4, FakeReplication::timeline),
+          sender(TEXT, _ -> "streaming"),
+          sender(TEXT, it -> it.address().host()),
+          sender(INT4, it -> it.address().port()),
+          sender(INT4, FakeReplication::timeline),
+          new Column(INT4, FakePostgresResponse::lastMessageAgeMillis),
+          state(ColumnType.NAME_ARRAY, FakePostgresResponse::senders),
           new Column(BOOL, FakePostgres::readOnly),
-          constant(TEXT, ""),
+          state(TEXT, FakeReplication::synchronousStandbyNames),
           constant(BOOL, false),
           new Column(TEXT, FakePostgres::systemIdentifier),
           constant(INT4, 180_000),
           new Column(TIMESTAMPTZ, FakePostgres::now),
           new Column(TIMESTAMPTZ, FakePostgres::startedAt),
           constant(TEXT, "on"),
-          constant(BOOL, true),
-          nullColumn(TIMESTAMPTZ),
+          state(BOOL, it -> !it.inRecovery() || !"".equals(it.setting("primary_conninfo"))),
+          sender(TIMESTAMPTZ, FakeReplication::lastMessageAt),
           constant(BOOL, false),
+          state(TEXT, it -> it.name().isEmpty() ? null : it.name()),
           nullColumn(TEXT),
-          nullColumn(TEXT),
-          nullColumn(TEXT),
-          nullColumn(TEXT),
-          new Column(TEXT, FakePostgres::position),
-          nullColumn(TIMESTAMPTZ));
+          constant(TEXT, "0"),
+          constant(ColumnType.NAME_ARRAY, "{}"),
+          POSITION,
+          new Column("last_commit_at", TIMESTAMPTZ, _ -> null));
 
   private static final FakePostgresResponse SLOTS_RESPONSE =
       new FakePostgresResponse(
@@ -79,10 +116,15 @@ record FakePostgresResponse(String tag, List<Column> columns) {
   /** {@code ReadinessQueries}, without anything that stands in the way. */
   private static final FakePostgresResponse READINESS_RESPONSE =
       row(
-          constant(TEXT, "SERVER"),
-          constant(TEXT, "primary"),
-          constant(TEXT, "180000"),
-          constant(TEXT, "postgres"));
+              constant(TEXT, "SERVER"),
+              state(TEXT, it -> it.inRecovery() ? "standby" : "primary"),
+              constant(TEXT, "180000"),
+              constant(TEXT, "postgres"))
+          .andRow(
+              constant(TEXT, "HOLD"),
+              state(TEXT, it -> Objects.toString(it.setting("application_name"), "")),
+              constant(TEXT, ""),
+              constant(TEXT, ""));
 
   private static final FakePostgresResponse NO_FINDINGS =
       new FakePostgresResponse(
@@ -98,13 +140,17 @@ record FakePostgresResponse(String tag, List<Column> columns) {
           new Known("pg_stat_get_wal_senders()", PROBE_RESPONSE),
           new Known("name = 'default_transaction_read_only' and off", row(constant(BOOL, false))),
           new Known("then 'session'", row(constant(TEXT, "session"), constant(TEXT, "session"))),
-          new Known("pg_logical_emit_message(", row(new Column(TEXT, FakePostgres::write))),
+          new Known(
+              "pg_logical_emit_message(",
+              row(POSITION).after(FakeReplication::write).when(FakeReplication::tryCommit)),
           new Known("generate_series(1, 4000)", row(constant(INT4, 4_000))),
-          new Known("wait_event_type", row(constant(TEXT, "Client/ClientRead"))),
+          new Known(
+              "select coalesce(wait_event_type || '/' || wait_event, 'CPU')",
+              row(constant(TEXT, "Client/ClientRead"))),
           new Known(
               "pg_is_in_recovery(), current_setting('primary_slot_name')",
               row(
-                  constant(BOOL, false),
+                  state(BOOL, FakeReplication::inRecovery),
                   constant(TEXT, ""),
                   new Column(TEXT, FakePostgres::position),
                   new Column(TEXT, FakePostgres::position))),
@@ -120,26 +166,51 @@ record FakePostgresResponse(String tag, List<Column> columns) {
     if (COMMANDS.contains(keyword)) {
       return new FakePostgresResponse(keyword, List.of());
     }
-    return KNOWN.stream()
+    if (keyword.equals("ALTER")) {
+      return FakeFailoverResponses.alter(sql);
+    }
+    return Stream.concat(KNOWN.stream(), FakeFailoverResponses.KNOWN.stream())
         .filter(known -> sql.contains(known.mark()))
         .map(Known::answer)
         .findFirst()
         .orElse(null);
   }
 
-  boolean hasRow() {
-    return tag.equals(ONE_ROW_TAG);
+  private static @Nullable Integer lastMessageAgeMillis(FakePostgres server) {
+    return server
+        .replication()
+        .sender()
+        .map(it -> (int) Duration.between(it.lastMessageAt(), server.now()).toMillis())
+        .orElse(null);
   }
 
-  private static FakePostgresResponse row(Column... columns) {
+  private static @Nullable String senders(FakeReplication server) {
+    List<FakeReplication> receivers = server.receivers();
+    return receivers.isEmpty()
+        ? null
+        : receivers.stream()
+            .map(it ->
+                "{" + it.name() + ",streaming,quorum," + (it.position() + ",").repeat(4) + "NULL}")
+            .collect(Collectors.joining(",", "{", "}"));
+  }
+
+  static Column state(ColumnType type, Function<FakeReplication, @Nullable Object> value) {
+    return new Column(type, server -> value.apply(server.replication()));
+  }
+
+  private static Column sender(ColumnType type, Function<FakeReplication, Object> value) {
+    return state(type, it -> it.sender().map(value).orElse(null));
+  }
+
+  static FakePostgresResponse row(Column... columns) {
     return new FakePostgresResponse(ONE_ROW_TAG, List.of(columns));
   }
 
-  private static Column constant(ColumnType type, Object value) {
+  static Column constant(ColumnType type, Object value) {
     return new Column(type, server -> value);
   }
 
-  private static Column nullColumn(ColumnType type) {
+  static Column nullColumn(ColumnType type) {
     return new Column(type, server -> null);
   }
 }

@@ -2,6 +2,7 @@ package org.failoverdashboard.bench.servers;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.common.time.Time;
@@ -13,10 +14,11 @@ import org.failoverdashboard.embedded.PortAllocator;
  */
 final class FakePostgresServers implements NodeServers {
   private final List<FakePostgres> servers = new ArrayList<>();
-  private final FakePostgresEventLoop loop = new FakePostgresEventLoop();
+  private final FakePostgresEventLoop loop;
 
   /** Those of groups of these sizes, in nodes; none answers yet. */
   FakePostgresServers(List<Integer> groupSizes, Time time) {
+    loop = new FakePostgresEventLoop(Duration.ZERO, time);
     int from = 0;
     for (int groupSize : groupSizes) {
       servers.add(

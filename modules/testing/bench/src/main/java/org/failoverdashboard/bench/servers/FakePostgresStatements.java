@@ -63,6 +63,11 @@ final class FakePostgresStatements {
     return true;
   }
 
+  /** Whether the last statement has ended. A commit waits for a standby, for example. */
+  boolean hasCompleted() {
+    return failed || portal == null || portal.completes().test(server.replication());
+  }
+
   private void handleQuery(String sql) {
     FakePostgresResponse response = lookUpResponse(sql);
     if (response != null) {
@@ -124,9 +129,8 @@ final class FakePostgresStatements {
       sendError("34000", "there is no portal");
       return;
     }
-    if (response.hasRow()) {
-      messages.dataRow(response.columns(), formats, server);
-    }
+    response.effect().accept(server.replication());
+    response.rows().forEach(row -> messages.dataRow(row, formats, server));
     transactionStatus =
         switch (response.tag()) {
           case "BEGIN" -> 'T';

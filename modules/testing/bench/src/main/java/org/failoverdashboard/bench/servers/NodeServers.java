@@ -36,7 +36,11 @@ public interface NodeServers extends AutoCloseable {
             .filter(it -> node >= it.from() && node < it.from() + it.count())
             .findFirst()
             .orElseThrow();
-    return new HostPort("127.0." + (1 + node / 250) + "." + (1 + node % 250), group.port());
+    return new HostPort(host(node), group.port());
+  }
+
+  static String host(int node) {
+    return "127.0." + (1 + node / 250) + "." + (1 + node % 250);
   }
 
   @Override

@@ -72,7 +72,7 @@ final class ServerMessages {
     buffer.putShort((short) columns.size());
     for (int i = 0; i < columns.size(); i++) {
       ColumnType type = columns.get(i).type();
-      writeString("?column?");
+      writeString(columns.get(i).name());
       buffer.putInt(0).putShort((short) 0);
       buffer.putInt(type.oid()).putShort((short) type.bytes()).putInt(-1);
       buffer.putShort((short) (formats.isBinary(i) ? 1 : 0));
