@@ -48,7 +48,7 @@ const DIALOGS = {
   "away-from-home": ["switchover", (node) => `Switch over to ${node} …`],
 };
 /** Findings that are fixed in the inventory. */
-const INVENTORY = new Set(["automatic-failover-off", "loss-not-allowed", "silence-waits", "fastest-profile", "no-standby", "patroni-undeclared", "patroni-silent", "cloudnativepg-undeclared", "patroni-denied", "other-nodes", "too-few-nodes", "wal-not-retained"]);
+const INVENTORY = new Set(["automatic-failover-off", "loss-not-allowed", "silence-waits", "fastest-profile", "patroni-undeclared", "patroni-silent", "cloudnativepg-undeclared", "patroni-denied", "other-nodes", "too-few-nodes", "wal-not-retained"]);
 export const SHOW_CHECKS = { tab: "readiness", word: "Show the checks" };
 const SHOW_REPLICATION = { tab: "replication", word: "Show replication" };
 /** Dismissing repairs nothing, so it must not look like the recommendation. */
@@ -61,6 +61,7 @@ export function fixFor({ check, node }) {
   if (Object.hasOwn(DIALOGS, check)) return { does: DIALOGS[check][0], node, word: DIALOGS[check][1](node) };
   if (check === "archive-gap" || check === "archive-gap-permanent") return DISMISS_GAP;
   if (check === "archiving-stopped") return { does: "accept-no-archiving", word: "Accept the change …", secondary: true };
+  if (check === "no-standby") return { inventory: "/standby", word: "Add a standby" };
   if (check === "password-refused") return { inventory: `/nodes/${encodeURIComponent(node)}`, word: `Update the password of ${node} …` };
   return INVENTORY.has(check) ? { inventory: "", word: "Change it in the inventory …" } : null;
 }

@@ -69,13 +69,14 @@ test("an incident's page offers all that the cluster's page does", () => {
 
 test("a finding leads to what helps against it, where that can be done here", () => {
   const finding = (check, on = null) => ({ check, severity: "WORTH_KNOWING", node: on, consequence: "", remedy: "", statement: null });
-  const found = [finding("held-elsewhere"), finding("away-from-home", "us"), finding("password-refused", "us"), finding("automatic-failover-off"), finding("no-fsync", "us")];
+  const found = [finding("held-elsewhere"), finding("away-from-home", "us"), finding("password-refused", "us"), finding("automatic-failover-off"), finding("no-standby"), finding("no-fsync", "us")];
   const item = { cluster: "orders", ready: false, findings: found };
   assert.deepEqual(links(readiness(item)), [
     ["Take over …", "/clusters/orders?do=take-over"],
     ["Switch over to us …", "/clusters/orders?do=switchover&node=us"],
     ["Update the password of us …", "/inventory/clusters/orders/nodes/us"],
     ["Change it in the inventory …", "/inventory/clusters/orders"],
+    ["Add a standby", "/inventory/clusters/orders/standby"],
   ]);
 });
 
