@@ -19,6 +19,10 @@ export const lagAmount = ({ name, lag_ms: ms, lag_bytes: size }) => `${name} is 
 /** Returns a standby's WAL removal forecast from the readiness response, if it has one. */
 export const walRemovalOf = (item, name) => item?.wal_removal?.find(({ node }) => node === name);
 
+const DAY_MS = 86_400_000;
+
+export const walRemovalIsUrgent = ({ state, remaining_ms: ms }) => state !== "RETAINED" || (ms ?? Infinity) < DAY_MS;
+
 /** Returns the SQL that lets replay continue, to run on the standby; null if there is none. */
 export function lagStatement({ cause, blockers = [] }) {
   if (cause === "REPLAY_PAUSED") return "SELECT pg_wal_replay_resume();";

@@ -4,7 +4,7 @@
 import { firstDeed } from "./deeds.js";
 import { bytes } from "./format.js";
 import { isOpen } from "./incidents.js";
-import { lagAmount, lagLook, lagNeedsAttention, lagStatement, walRemovalOf } from "./lag.js";
+import { lagAmount, lagLook, lagNeedsAttention, lagStatement, walRemovalIsUrgent, walRemovalOf } from "./lag.js";
 import { maintained } from "./nodes.js";
 import { clusterLook, diagnosisLook, nodeLook } from "./words.js";
 
@@ -168,7 +168,7 @@ function fromLag(node) {
 
 function withWalRemoval(problem, item) {
   const removal = walRemovalOf(item, problem.node);
-  if (!removal) return problem;
+  if (!removal || !walRemovalIsUrgent(removal)) return problem;
   const look = removal.state === "RETAINED" ? problem.look : { ...problem.look, word: `${problem.look.word}, WAL at risk`, tone: "failed" };
   return { ...problem, look, forecast: [problem.forecast, removal.summary].filter(Boolean).join(" ") };
 }

@@ -58,8 +58,15 @@ test("a standby that is down comes before one that lags", () => {
 });
 
 test("each standby shows its own time until WAL removal", () => {
-  const removal = [{ node: "b", state: "RETAINED", summary: "b has 2 h." }, { node: "d", state: "AT_RISK", summary: "d has 5 min." }];
+  const removal = [{ node: "b", state: "RETAINED", remaining_ms: 7_200_000, summary: "b has 2 h." }, { node: "d", state: "AT_RISK", summary: "d has 5 min." }];
   assert.match(render(withLag(BLOCKED, { name: "d", state: "DOWN" }), "READY", { removal }).text, /^Down, WAL at risk d. d has 5 min.*Not catching up. b has 2 h/);
+});
+
+test("the summary omits a WAL removal that is distant or has no date", () => {
+  for (const ms of [31 * 86_400_000, null]) {
+    const removal = [{ node: "d", state: "RETAINED", remaining_ms: ms, summary: "d can lose its WAL." }];
+    assert.doesNotMatch(render(withLag(BLOCKED, { name: "d", state: "DOWN" }), "READY", { removal }).text, /can lose/);
+  }
 });
 
 test("archive and logical slot findings show their SQL although a failover would work", () => {

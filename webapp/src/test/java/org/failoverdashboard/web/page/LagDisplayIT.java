@@ -115,10 +115,7 @@ final class LagDisplayIT extends BrowserTestBase {
                 .isEmpty());
     assertThat(runCli("readiness catalog")).contains("WAL removal: " + forecast);
     assertThat(runCli("show catalog")).contains(forecast);
-    dashboardBrowser.open("/clusters/catalog").awaitLive();
-    assertThat(dashboardBrowser.find("#verdict")).containsText(forecast);
-    dashboardBrowser.screenshot("wal-removal-summary");
-    dashboardBrowser.openTab("Replication");
+    dashboardBrowser.open("/clusters/catalog/replication").awaitLive();
     assertThat(dashboardBrowser.find("#lag")).containsText(forecast);
     dashboardBrowser.screenshot("wal-removal-replication");
   }
