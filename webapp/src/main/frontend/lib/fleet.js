@@ -4,12 +4,14 @@ import { clusterLook, diagnosisLook, nodeLook, SEVERITY, worst } from "./words.j
 
 const EMPTY = { word: "Empty", icon: "empty", tone: "idle" };
 const HEALTHY = { word: "Healthy", icon: "healthy", tone: "good" };
+const NEEDS_ATTENTION = { word: "Needs attention", icon: "warning", tone: "warning" };
+const RESPONDING = new Set(["PRIMARY", "STREAMING", "LAGGING", "DISCONNECTED", "FENCED", "STARTING", "REJECTING"]);
 const CALM = new Set(["good", "primary"]);
 
 /** Natural sort order: node-2 comes before node-10. */
 export const byName = new Intl.Collator(undefined, { numeric: true }).compare;
 
-/** Returns each region with its nodes and their worst status, worst region first. */
+/** Returns each region with its nodes and its status, worst region first. */
 export function regionsOf(state) {
   const nodes = new Map(state.regions.map(({ code }) => [code, []]));
   for (const cluster of state.clusters) {
@@ -19,8 +21,15 @@ export function regionsOf(state) {
 }
 
 function summary(region, nodes) {
-  const look = nodes.length === 0 ? EMPTY : calm(worst(nodes.map(lookThere)));
+  const look = nodes.length === 0 ? EMPTY : regionLook(nodes);
   return { region, nodes, look, simulated: simulatedAt(nodes.map(({ node }) => node)) };
+}
+
+/** A region has the status of its worst node, but has not failed while another node works. */
+function regionLook(nodes) {
+  const look = calm(worst(nodes.map(lookThere)));
+  const works = (entry) => RESPONDING.has(entry.node.state) && lookThere(entry).tone !== "failed";
+  return look.tone === "failed" && nodes.some(works) ? NEEDS_ATTENTION : look;
 }
 
 /** A running primary still counts as unhealthy if clients cannot write. */

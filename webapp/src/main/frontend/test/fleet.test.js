@@ -28,6 +28,15 @@ test("a region whose primary cannot write is not healthy, though the server is u
   assert.equal(regionsOf({ regions: [region("a")], clusters })[0].look.word, "Commits stalled");
 });
 
+test("a region with a node down has failed only if no other node responds", () => {
+  const word = (state) => {
+    const clusters = [cluster("one", "DEGRADED", null, [node("x", "a", "DOWN"), node("y", "a", state)])];
+    return regionsOf({ regions: [region("a")], clusters })[0].look.word;
+  };
+  for (const state of ["PRIMARY", "STREAMING", "DISCONNECTED"]) assert.equal(word(state), "Needs attention");
+  for (const state of ["DOWN", "UNREACHABLE", "STALE", "MAINTENANCE"]) assert.equal(word(state), "Down");
+});
+
 test("a cluster is healthy only if it can fail over", () => {
   const one = cluster("one", "HEALTHY", "one-a", []);
   const word = (more) => clusterLook({ ...one, ...more }).word;
