@@ -8,6 +8,7 @@ import { asOf } from "../lib/past.js";
 import { after, empty } from "../lib/state.js";
 import { approvals, heardOfApprovals, startApprovals } from "../parts/approvals.js";
 import { banners } from "../parts/banners.js";
+import "../parts/menu.js";
 import { heardOfAlerts, openAlerts } from "../parts/open-alerts.js";
 import { simulations, startSimulations } from "../parts/simulations.js";
 import { startStormBrake } from "../parts/storm-brake.js";
@@ -107,9 +108,7 @@ export function soon() {
 /** Freezes or resumes the display. Messages are still applied while it is frozen. */
 function freeze() {
   frozen = frozen ? null : { ...state, frozenAt: Date.now() - (past ? 0 : link.age()) };
-  const button = document.querySelector("[data-do=freeze]");
-  button.setAttribute("aria-pressed", String(Boolean(frozen)));
-  button.querySelector("span").textContent = frozen ? "Resume" : "Freeze";
+  document.querySelector("[data-do=freeze]").textContent = frozen ? "Resume updates" : "Freeze updates";
   document.body.classList.toggle("frozen", Boolean(frozen));
   soon();
 }

@@ -138,6 +138,7 @@ final class OidcConfigurationIT {
     String token = cookie("failover_token");
     int sessions = company.keycloak().sessionCount("vera");
 
+    page.locator("#user-menu summary").click();
     page.locator("[id='session:leave']").click();
 
     page.waitForURL("**/login.xhtml**");

@@ -110,6 +110,11 @@ final class DashboardBrowser implements AutoCloseable {
     find("#actions [data-do=" + action + "]").click();
   }
 
+  void selectInUserMenu(String action) {
+    find("#user-menu summary").click();
+    find("#user-menu [data-do=" + action + "]").click();
+  }
+
   /** Checks that elements are fully visible without scrolling, in both sizes and themes. */
   void assertOnFirstScreen(String name, String... selectors) {
     for (int[] size : new int[][] {{390, 844}, {1_440, 900}}) {

@@ -180,10 +180,52 @@ final class DashboardIT extends BrowserFaultTestBase {
   }
 
   @Test
+  void userMenuWorksByKeyboard() {
+    dashboardBrowser.signIn("/").awaitLive();
+    assertThat(dashboardBrowser.find(".bar .button:visible")).hasCount(2);
+
+    dashboardBrowser.tabTo("#user-menu summary", 15);
+    page.keyboard().press("Enter");
+    dashboardBrowser.assertOnFirstScreen("user-menu", "#link", "#user-menu > div");
+    dashboardBrowser.tabTo("[data-do=display]", 3);
+    page.keyboard().press("Enter");
+    assertThat(dashboardBrowser.find("#display")).isVisible();
+    page.keyboard().press("Escape");
+
+    assertThat(dashboardBrowser.find("#user-menu summary")).isFocused();
+    assertThat(dashboardBrowser.find("#user-menu > div")).isHidden();
+  }
+
+  @Test
+  void topBarAndCountersFitWithLongNamesWhileReconnecting() {
+    dashboardBrowser.signIn("/").awaitLive();
+    page.context().setOffline(true);
+    assertThat(dashboardBrowser.find("#link")).containsText("Reconnecting");
+    // Measures in the same task, before the next render restores the text.
+    String fitsLongName =
+        """
+        (element) => {
+          element.textContent = "billing_production_europe_west";
+          return element.scrollWidth <= element.clientWidth;
+        }
+        """;
+    dashboardBrowser.find("#user-menu summary span").evaluate(fitsLongName);
+
+    for (int width : new int[] {390, 800, 1_440}) {
+      page.setViewportSize(width, 900);
+      assertThat(dashboardBrowser.find(".counter dd").last().evaluate(fitsLongName))
+          .isEqualTo(true);
+      assertThat(dashboardBrowser.find(".bar").boundingBox().height)
+          .isLessThan(width == 390 ? 100 : 56);
+      assertThat(dashboardBrowser.scrollsHorizontally()).isFalse();
+    }
+  }
+
+  @Test
   void themePersistsAcrossPages() {
     dashboardBrowser.signIn("/").awaitLive();
 
-    dashboardBrowser.find("[data-do=display]").click();
+    dashboardBrowser.selectInUserMenu("display");
     page.getByLabel("Dark").check();
     dashboardBrowser.open("/incidents").awaitLive();
 
@@ -239,7 +281,7 @@ final class DashboardIT extends BrowserFaultTestBase {
     dashboardBrowser.signIn("/");
     assertThat(clusterRow("orders")).isVisible();
 
-    dashboardBrowser.find("[data-do=leave]").click();
+    dashboardBrowser.selectInUserMenu("leave");
     assertThat(page.locator("input[type=password]")).isVisible();
     page.navigate("/incidents");
 

@@ -134,7 +134,11 @@ final class EveryPageIT {
   private static void checkDialogs(SoftAssertions softly, DashboardBrowser dashboardBrowser) {
     dashboardBrowser.open("/").awaitLive();
     for (String dialog : new String[] {"search", "display", "keys", "past"}) {
-      dashboardBrowser.find("[data-do=" + dialog + "]").first().click();
+      if (dialog.equals("search")) {
+        dashboardBrowser.find("[data-do=search]").first().click();
+      } else {
+        dashboardBrowser.selectInUserMenu(dialog);
+      }
       checkPage(softly, dashboardBrowser, "dialog-" + dialog);
       dashboardBrowser.page().keyboard().press("Escape");
     }

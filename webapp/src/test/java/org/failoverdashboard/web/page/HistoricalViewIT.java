@@ -206,7 +206,7 @@ final class HistoricalViewIT {
     browsers.push(new DashboardBrowser(system, BrowserProfile.LIGHT));
     browser().signIn("/clusters/catalog").awaitLive();
 
-    browser().find("[data-do=past]").click();
+    browser().selectInUserMenu("past");
     browser().find("#past-moment").fill("2199-01-01T00:00:01");
     browser().find("#past [type=submit]").click();
     assertThat(browser().find("#past-wrong")).hasText("This time is in the future.");

@@ -237,12 +237,12 @@ final class PageContentIT extends BrowserFaultTestBase {
     dashboardBrowser.signIn("/clusters/catalog").awaitLive();
     try (DashboardBrowser other = new DashboardBrowser(system, BrowserProfile.DARK)) {
       other.signIn("/clusters/catalog").awaitLive();
-      dashboardBrowser.find("[data-do=freeze]").click();
+      dashboardBrowser.selectInUserMenu("freeze");
       postAction("pause");
       assertThat(other.find("#badges")).containsText("Paused");
       assertThat(dashboardBrowser.find("#badges")).not().containsText("Paused");
 
-      dashboardBrowser.find("[data-do=freeze]").click();
+      dashboardBrowser.selectInUserMenu("freeze");
       assertThat(dashboardBrowser.find("#badges")).containsText("Paused");
     } finally {
       postAction("resume");
@@ -253,7 +253,7 @@ final class PageContentIT extends BrowserFaultTestBase {
   @Test
   void timesUseSelectedTimeZone() {
     dashboardBrowser.signIn("/").awaitLive();
-    dashboardBrowser.find("[data-do=freeze]").click();
+    dashboardBrowser.selectInUserMenu("freeze");
     Locator time = dashboardBrowser.find("#events li time").first();
     Instant timestamp = Instant.parse(time.getAttribute("datetime"));
 
@@ -261,7 +261,7 @@ final class PageContentIT extends BrowserFaultTestBase {
     assertThat(time)
         .hasAttribute(
             "title", Pattern.compile(".* " + formatTime(timestamp, ZoneOffset.UTC) + " UTC"));
-    dashboardBrowser.find("[data-do=display]").click();
+    dashboardBrowser.selectInUserMenu("display");
     page.getByLabel("UTC").check();
 
     assertThat(time).hasText(formatTime(timestamp, ZoneOffset.UTC));
