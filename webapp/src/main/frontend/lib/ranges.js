@@ -57,13 +57,14 @@ export function shifted({ from, to }, share, now) {
  * @param value takes the number out of a point; null where it was not known
  */
 export function columns(charts, value) {
-  const lines = charts.map((chart) => broken(chart, value));
+  const newest = Math.max(...charts.flatMap(({ points }) => points.slice(-1).map(({ at }) => Date.parse(at))));
+  const lines = charts.map((chart) => broken(chart, value, newest));
   const times = [...new Set(lines.flatMap((line) => [...line.keys()]))].sort((a, b) => a - b);
   return [times, ...lines.map((line) => times.map((seconds) => line.get(seconds)))];
 }
 
 /** Steps without a sample have no point: the line breaks off there. */
-function broken({ points, step_ms: step }, value) {
+function broken({ points, step_ms: step }, value, newest) {
   const line = new Map();
   let before = null;
   for (const point of points) {
@@ -72,8 +73,13 @@ function broken({ points, step_ms: step }, value) {
     line.set(at / 1000, value(point));
     before = at;
   }
+  // Keeps the legend from showing the last value of an ended line as current.
+  if (Number.isFinite(line.get(before / 1000)) && newest - before > step * 1.5) line.set((before + step) / 1000, null);
   return line;
 }
+
+/** Returns a column's value at the cursor's index, or its latest value without a cursor; null in a gap. */
+export const legendValue = (column, cursor) => column?.findLast((value, index) => value !== undefined && index <= (cursor ?? index)) ?? null;
 
 /** The longest delay of all; null where none was known. */
 export function longest(charts) {

@@ -1,16 +1,11 @@
 // Live charts of the last ten minutes: lag, replay delay, probe latency and WAL rate.
 
 import uPlot from "uplot";
-import { colour, onTheme } from "../lib/colours.js";
+import { onTheme } from "../lib/colours.js";
 import { h } from "../lib/dom.js";
-import { bytes, clock, duration, ROUND_MS } from "../lib/format.js";
+import { bytes, clock, duration } from "../lib/format.js";
 import { KEPT, position, Samples } from "../lib/samples.js";
-
-/** Lines differ in dash pattern as well as color. */
-const LINES = [["line-1", []], ["line-2", [8, 4]], ["line-3", [2, 3]], ["line-4", [10, 3, 2, 3]], ["line-5", [4, 2]], ["line-6", [1, 2]]];
-export const HEIGHT = 168;
-/** Steps of an axis of bytes, so that it says 256 kB and not 244. */
-const DOUBLED = Array.from({ length: 50 }, (_, power) => 2 ** power);
+import { fitWidth, plotOptions } from "./plot.js";
 
 /** Time axis intervals. At least two ticks fit in a narrow window. */
 const SECONDS = [1, 5, 10, 15, 30, 60, 120, 180, 300, 600];
@@ -27,6 +22,7 @@ export class Charts {
   #charts;
   #holder;
   #plots = [];
+  #marks = [];
   #names = "";
   #cluster = null;
 
@@ -35,13 +31,18 @@ export class Charts {
     this.#holder = holder;
     this.#charts = CHARTS.filter(({ field }) => !without.includes(field));
     onTheme(() => requestAnimationFrame(() => this.#build()));
-    new ResizeObserver(() => this.#resize()).observe(holder);
+    new ResizeObserver(() => this.#plots.forEach(({ plot }) => fitWidth(plot))).observe(holder);
   }
 
   /** Backfills gaps with stored samples. */
   fill(kept) {
     this.#samples.fill(kept);
     for (const { plot, chart } of this.#plots) plot.setData(this.#data(chart));
+  }
+
+  annotate(marks) {
+    this.#marks = marks;
+    for (const { plot } of this.#plots) plot.redraw(false);
   }
 
   /** Takes one sample; called once a second. */
@@ -74,48 +75,17 @@ export class Charts {
     this.#plots = this.#charts.map((chart, at) => {
       const frame = this.#holder.children[at] ?? this.#holder.appendChild(h("figure", { "data-foreign": true }, h("figcaption", null, chart.title), h("div", { class: "plot" })));
       const target = frame.querySelector(".plot");
-      return { chart, target, plot: new uPlot(this.#options(chart, target), this.#data(chart), target) };
+      return { chart, plot: new uPlot(this.#options(chart, target), this.#data(chart), target) };
     });
   }
 
   #options({ value }, target) {
-    const options = drawn(value, this.#names.split(" "), target);
-    options.cursor.drag = { x: false, y: false };
+    const options = plotOptions(value, this.#names.split(" "), target, () => this.#marks);
     // The whole width is ten minutes from the start, so that nothing slides or jumps while it fills.
     options.scales.x = { range: (_, from, to) => (to - from < 60 ? [to - 60, to] : [Math.max(from, to - KEPT), to]) };
     Object.assign(options.axes[0], { incrs: SECONDS, values: (_, ticks) => times(ticks) });
     return options;
   }
-
-  #resize() {
-    for (const { plot, target } of this.#plots) {
-      if (target.clientWidth > 0 && target.clientWidth !== plot.width) plot.setSize({ width: target.clientWidth, height: HEIGHT });
-    }
-  }
-}
-
-/**
- * Returns the uPlot options of a chart.
- * @param value formats a value
- * @param names the series names
- */
-export function drawn(value, names, target) {
-  const axis = { stroke: colour("quiet"), grid: { stroke: colour("line"), width: 1 }, ticks: { show: false }, font: "11px system-ui, sans-serif" };
-  return {
-    width: Math.max(200, target.clientWidth), height: HEIGHT, legend: { live: true }, cursor: { sync: { key: "cluster" } },
-    scales: { y: { range: (_, low, high) => [0, Math.max(high ?? 0, 1) * 1.1] } },
-    axes: [
-      { ...axis, size: 26, space: 60 },
-      { ...axis, size: 62, space: 34, values: (_, ticks) => ticks.map(value), incrs: value === bytes ? DOUBLED : ROUND_MS },
-    ],
-    series: [
-      { label: "Time", value: (_, seconds) => (seconds === null ? "–" : clock(seconds * 1000)) },
-      ...names.map((label, at) => {
-        const [name, dash] = LINES[at % LINES.length];
-        return { label, stroke: colour(name), width: 1.5, dash, points: { show: false }, value: (_, y) => (y === null || y === undefined ? "–" : value(y)) };
-      }),
-    ],
-  };
 }
 
 /** Times of day along an axis; without the seconds where all of them are full minutes. */

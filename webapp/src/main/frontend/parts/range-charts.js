@@ -1,14 +1,15 @@
 // Charts of stored samples over a selectable time range, which is kept in the URL.
 
 import uPlot from "uplot";
-import { colour, onTheme } from "../lib/colours.js";
+import { annotationLook } from "../lib/annotations.js";
+import { onTheme } from "../lib/colours.js";
 import { h, on, show } from "../lib/dom.js";
 import { bytes, clock, day, duration, field, moment, stamp, time } from "../lib/format.js";
 import { ask, incidentPath } from "../lib/links.js";
 import { written as typed } from "../lib/past.js";
 import { asked, columns, longest, named, RANGES, shifted, written, zoomed } from "../lib/ranges.js";
 import { setting } from "../lib/settings.js";
-import { drawn, HEIGHT } from "./charts.js";
+import { fitWidth, legendText, plotOptions } from "./plot.js";
 
 /** About one for two pixels of a wide screen. */
 const POINTS = 400;
@@ -18,6 +19,8 @@ const MOST_LINES = 8;
 const AGAIN_MS = 15_000;
 /** Refresh interval for annotations while the live charts are shown. */
 const LIVE_AGAIN_MS = 60_000;
+/** The history is written shortly after the live state changes. */
+const HISTORY_DELAY_MS = 2_000;
 /** Time span of the live charts. */
 export const LIVE_MS = 600_000;
 const DAY_S = 86_400;
@@ -31,11 +34,6 @@ const CHARTS = [
   { title: "WAL per second", of: greatest("wal_rate"), value: bytes },
 ];
 
-const MARKS = {
-  FAILOVER: ["Failover", "failed"], SWITCHOVER: ["Switchover", "primary"], TROUBLE: ["Problem", "warning"],
-  PAUSE: ["Automatic actions", "idle"], MAINTENANCE: ["Maintenance", "idle"], RESTART: ["Downtime", "warning"],
-};
-
 const KEYS = { ArrowLeft: "earlier", ArrowRight: "later", "+": "closer", "=": "closer", "-": "wider" };
 
 export class RangeCharts {
@@ -44,6 +42,9 @@ export class RangeCharts {
   #live;
   #now;
   #onRange;
+  #onMarks;
+  #clusterState;
+  #changeTimer;
   #range = null;
   #plots = [];
   #found = null;
@@ -62,13 +63,15 @@ export class RangeCharts {
    * @param options.now returns the end time of relative ranges
    * @param options.past whether this is a historical view
    * @param options.onRange receives each selected range; null for the live charts
+   * @param options.onMarks receives the annotations of the range
    */
-  constructor(holder, { own, live = null, now, past = false, onRange = () => {} }) {
+  constructor(holder, { own, live = null, now, past = false, onRange = () => {}, onMarks = () => {} }) {
     this.#holder = holder;
     this.#own = own;
     this.#live = live;
     this.#now = now;
     this.#onRange = onRange;
+    this.#onMarks = onMarks;
     this.past = past;
     on("click", "[data-range]", ({ dataset }) => this.#go(dataset.range === "live" ? null : named(dataset.range, now())), holder);
     on("click", "[data-move]", ({ dataset }) => this.#move(dataset.move), holder);
@@ -86,12 +89,13 @@ export class RangeCharts {
     addEventListener("popstate", () => this.#read());
     onTheme(() => requestAnimationFrame(() => this.#build()));
     addEventListener("preferred", ({ detail }) => detail.name === "zone" && this.#draw());
-    new ResizeObserver(() => this.#resize()).observe(holder.parentElement);
+    new ResizeObserver(() => this.#plots.forEach(({ plot }) => fitWidth(plot))).observe(holder.parentElement);
     this.#read();
   }
 
   /** Reloads if the displayed or comparable nodes changed. */
   draw(clusters) {
+    if (this.#live) this.#reloadAfterChange(clusters);
     const own = new Set(this.#own().map(({ cluster, node }) => `${cluster}/${node}`));
     this.#anyLagging = clusters.some(({ name, nodes }) => nodes.some((node) => (node.state === "LAGGING" || node.lag_analysis) && own.has(`${name}/${node.name}`)));
     const known = JSON.stringify([this.#own(), this.#anyLagging, clusters.map(({ name, nodes }) => [name, nodes.length])]);
@@ -99,6 +103,18 @@ export class RangeCharts {
     this.#known = known;
     this.clusters = clusters;
     this.#load();
+  }
+
+  /** Otherwise the live charts would show a failover for up to a minute without its annotation. */
+  #reloadAfterChange(clusters) {
+    const own = this.#own()[0]?.cluster;
+    const { term, paused, diagnosis } = clusters.find(({ name }) => name === own) ?? {};
+    const state = `${term} ${paused} ${diagnosis?.kind}`;
+    if (this.#clusterState && state !== this.#clusterState) {
+      clearTimeout(this.#changeTimer);
+      this.#changeTimer = setTimeout(() => this.#load(), HISTORY_DELAY_MS);
+    }
+    this.#clusterState = state;
   }
 
   get #others() {
@@ -185,6 +201,7 @@ export class RangeCharts {
         if (turn !== this.#turn) return;
         const marks = told.flatMap((each) => each.marks.map((mark) => ({ ...mark, cluster: each.cluster }))).sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
         this.#found = { from, to, charts, marks, told, left: shown.length - lines.length, lines };
+        this.#onMarks(marks);
       } catch ({ message }) {
         if (turn !== this.#turn) return;
         this.#refused = message;
@@ -267,7 +284,7 @@ export class RangeCharts {
     return h(
       "ol",
       { class: "feed dated marked", "data-key": "marks", tabindex: "0", "aria-label": "Chart annotations" },
-      marks.map(({ at, kind, text, incident, cluster }, index) => h("li", { "data-mark": kind }, h("span", null, h("b", { class: `mark tone-${look(kind)[1]}` }, index + 1), " ", time(at, now)), h("span", { class: "what" }, h("b", null, look(kind)[0]), several && ` ${cluster}`, `: ${text}`), h("span", null, incident && h("a", { href: incidentPath(incident) }, "Incident")))).reverse(),
+      marks.map(({ at, kind, text, incident, cluster }, index) => h("li", { "data-mark": kind }, h("span", null, h("b", { class: `mark tone-${annotationLook(kind).tone}` }, index + 1), " ", time(at, now)), h("span", { class: "what" }, h("b", null, annotationLook(kind).word), several && ` ${cluster}`, `: ${text}`), h("span", null, incident && h("a", { href: incidentPath(incident) }, "Incident")))).reverse(),
     );
   }
 
@@ -295,15 +312,15 @@ export class RangeCharts {
       const frame = holder.children[at] ?? holder.appendChild(h("figure", null, h("figcaption"), h("div", { class: "plot", tabindex: "0", role: "group", "aria-label": `${chart.title}: ${keys}` })));
       frame.firstChild.replaceChildren(chart.title);
       const target = frame.querySelector(".plot");
-      return { target, chart, plot: new uPlot(this.#options(chart, target), columns(this.#found.charts, chart.of), target) };
+      return { chart, plot: new uPlot(this.#options(chart, target), columns(this.#found.charts, chart.of), target) };
     });
   }
 
   #options({ value }, target) {
-    const options = withTimeAxis(drawn(value, this.#names, target), () => this.#found);
+    const options = withTimeAxis(plotOptions(value, this.#names, target, () => this.#found.marks), () => this.#found);
     options.cursor.drag = { x: true, y: false, setScale: false };
     options.hooks = {
-      draw: [(plot) => this.#mark(plot)],
+      ...options.hooks,
       setSelect: [(plot) => {
         const { left, width } = plot.select;
         if (width < 5) return;
@@ -314,37 +331,6 @@ export class RangeCharts {
     };
     return options;
   }
-
-  /** Draws a vertical line for each annotation, numbered as in the list. */
-  #mark({ ctx, bbox, valToPos }) {
-    ctx.save();
-    ctx.font = `${10 * devicePixelRatio}px system-ui, sans-serif`;
-    ctx.textAlign = "left";
-    ctx.setLineDash([3 * devicePixelRatio, 3 * devicePixelRatio]);
-    /** Where the last number of each line ends: one that would be drawn over it goes a line lower. */
-    const ends = [];
-    for (const [index, { at, kind }] of this.#found.marks.entries()) {
-      const x = Math.round(valToPos(Date.parse(at) / 1000, "x", true));
-      ctx.strokeStyle = ctx.fillStyle = colour(look(kind)[1]);
-      ctx.beginPath();
-      ctx.moveTo(x, bbox.top);
-      ctx.lineTo(x, bbox.top + bbox.height);
-      ctx.stroke();
-      const free = ends.findIndex((end) => end <= x);
-      const line = free < 0 ? ends.length : free;
-      const y = (9 + 11 * line) * devicePixelRatio;
-      if (y > bbox.height) continue;
-      ends[line] = x + 3 * devicePixelRatio + ctx.measureText(String(index + 1)).width;
-      ctx.fillText(String(index + 1), x + 3 * devicePixelRatio, bbox.top + y);
-    }
-    ctx.restore();
-  }
-
-  #resize() {
-    for (const { plot, target } of this.#plots) {
-      if (target.clientWidth > 0 && target.clientWidth !== plot.width) plot.setSize({ width: target.clientWidth, height: HEIGHT });
-    }
-  }
 }
 
 /**
@@ -354,12 +340,10 @@ export class RangeCharts {
 export function withTimeAxis(options, period) {
   options.scales.x = { range: () => [period().from / 1000, period().to / 1000] };
   options.axes[0].values = (_, ticks, axis, space, step) => ticks.map((seconds) => label(seconds * 1000, step));
-  options.series[0].value = (_, seconds) => (seconds === null ? "–" : stamp(seconds * 1000));
+  options.series[0].value = legendText((seconds) => stamp(seconds * 1000));
   if (setting("zone") === "utc") options.tzDate = (seconds) => uPlot.tzDate(new Date(seconds * 1000), "Etc/UTC");
   return options;
 }
-
-const look = (kind) => MARKS[kind] ?? [kind, "idle"];
 
 /** Rounds down to minutes, the precision of the data. */
 const minutes = (ms) => duration(Math.max(1, Math.floor(ms / 60_000)) * 60_000).replace(/ 0 s$/, "");

@@ -26,7 +26,8 @@ export function replicationTab(name, clock, readinessOf) {
   const table = nodeTable(place("nodes-table"), "Region");
   const charts = new Charts(place("charts"), past ? ["rate"] : []);
   const stages = new StageCharts(place("stage-charts"), clock);
-  const ranges = new RangeCharts(place("ranges"), { own: () => nodes.map((node) => ({ cluster: name, node: node.name })), live: place("charts"), now: clock, past: Boolean(past), onRange: (range) => stages.select(range) });
+  const onMarks = (marks) => [charts, stages].forEach((each) => each.annotate(marks));
+  const ranges = new RangeCharts(place("ranges"), { own: () => nodes.map((node) => ({ cluster: name, node: node.name })), live: place("charts"), now: clock, past: Boolean(past), onRange: (range) => stages.select(range), onMarks });
   const pace = new Pace();
 
   /** Retries, because the server may still be starting. */

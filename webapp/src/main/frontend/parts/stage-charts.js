@@ -7,7 +7,7 @@ import { STAGES } from "../lib/lag.js";
 import { ask } from "../lib/links.js";
 import { asOf } from "../lib/past.js";
 import { columns, named } from "../lib/ranges.js";
-import { drawn, HEIGHT } from "./charts.js";
+import { fitWidth, plotOptions } from "./plot.js";
 import { LIVE_MS, withTimeAxis } from "./range-charts.js";
 
 const POINTS = 200;
@@ -24,6 +24,7 @@ export class StageCharts {
   #refreshAt = 0;
   #loaded = { charts: [] };
   #plots = [];
+  #marks = [];
 
   /** @param now returns the end time of relative ranges */
   constructor(holder, now) {
@@ -31,13 +32,18 @@ export class StageCharts {
     this.#now = now;
     onTheme(() => requestAnimationFrame(() => this.#build()));
     addEventListener("preferred", ({ detail }) => detail.name === "zone" && this.#build());
-    new ResizeObserver(() => this.#resize()).observe(holder);
+    new ResizeObserver(() => this.#plots.forEach(fitWidth)).observe(holder);
   }
 
   /** @param range the selected time range; null for the last ten minutes */
   select(range) {
     this.#range = range;
     if (this.#cluster) this.#load();
+  }
+
+  annotate(marks) {
+    this.#marks = marks;
+    for (const plot of this.#plots) plot.redraw(false);
   }
 
   /** Called on every render of the page. Reloads when due. */
@@ -85,17 +91,9 @@ export class StageCharts {
       charts.map(({ node }) => h("figure", { "data-key": node }, h("figcaption", null, `Lag by stage: ${node}`), h("div", { class: "plot" }))),
     );
     this.#plots = [...this.#holder.querySelectorAll(".plot")].map((target, index) => {
-      const options = withTimeAxis(drawn(bytes, STAGES.map(({ label }) => label), target), () => this.#loaded);
-      options.cursor.drag = { x: false, y: false };
+      const options = withTimeAxis(plotOptions(bytes, STAGES.map(({ label }) => label), target, () => this.#marks), () => this.#loaded);
       return new uPlot(options, series(charts[index]), target);
     });
-  }
-
-  #resize() {
-    for (const plot of this.#plots) {
-      const width = plot.root.parentElement.clientWidth;
-      if (width > 0 && width !== plot.width) plot.setSize({ width, height: HEIGHT });
-    }
   }
 }
 

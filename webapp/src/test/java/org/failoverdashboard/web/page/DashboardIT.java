@@ -80,8 +80,41 @@ final class DashboardIT extends BrowserFaultTestBase {
     assertThat(nodeRow(oldPrimary)).hasAttribute("data-state", "STREAMING");
     assertThat(nodeRow(oldPrimary).locator("[data-label='Flushed']")).containsText("0/");
     assertThat(dashboardBrowser.find("#charts canvas")).hasCount(4);
+    awaitFailoverMark("#charts canvas");
+    awaitFailoverMark("#stage-charts canvas");
+    dashboardBrowser.checkPageAtAllWidths("charts-after-failover");
     assertThat(page.evaluate("window.sameDocument")).isEqualTo(true);
     assertThat(dashboardBrowser.errors()).isEmpty();
+  }
+
+  /** Only failover marks have the color of failure. */
+  private void awaitFailoverMark(String canvasSelector) {
+    page.waitForFunction(
+        """
+        (selector) => {
+          const mark = document.querySelector("[data-mark=FAILOVER] .mark");
+          const canvas = document.querySelector(selector);
+          if (!mark || !canvas) return false;
+          const rgb = getComputedStyle(mark).color.match(/\\d+/g).map(Number);
+          const { data } = canvas.getContext("2d").getImageData(0, 0, canvas.width, 10);
+          return data.some((_, at) => rgb.every((value, channel) => data[at + channel] === value));
+        }
+        """,
+        canvasSelector,
+        new Page.WaitForFunctionOptions().setPollingInterval(250));
+  }
+
+  @Test
+  void legendShowsCurrentValuesAndIsolatesSeriesByKeyboard() {
+    dashboardBrowser.signIn("/clusters/orders/replication").awaitLive();
+    Locator legend = dashboardBrowser.find("#charts figure:has-text('Probe round trip') .u-legend");
+    assertThat(legend.locator(".u-value").last()).hasText(Pattern.compile("\\d.*s"));
+
+    legend.locator("button").first().press("Enter");
+    assertThat(legend.locator("[aria-pressed=true]")).hasCount(1);
+    assertThat(dashboardBrowser.violations()).isEmpty();
+    page.keyboard().press("Enter");
+    assertThat(legend.locator("[aria-pressed=true]")).hasCount(3);
   }
 
   @Test
