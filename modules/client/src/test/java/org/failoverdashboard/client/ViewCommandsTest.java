@@ -152,6 +152,26 @@ class ViewCommandsTest extends ClientFixture {
   }
 
   @Test
+  void historyShowsRestartAsUnavailablePrimaryWithItsOutage() {
+    respond(
+        "/incidents",
+        """
+        200 {'items':[
+         {'kind':'FAILOVER','state':'RECOVERED','ended_at':'2026-12-20T03:00:09.600Z','phases':[
+          {'phase':'SUSPECTED','elapsed_ms':0},{'phase':'RECOVERED','elapsed_ms':2200},
+          {'phase':'SUSPECTED','elapsed_ms':6000,'at':'2026-12-20T03:00:06Z'},
+          {'phase':'RECOVERED','elapsed_ms':9600}]},
+         {'kind':'FAILOVER','state':'BLOCKED','phases':[{'phase':'SUSPECTED'}]},
+         {'kind':'FAILOVER','state':'RESOLVED','new_primary':'b','rto_ms':900,'client_outage_ms':1500}]}
+        """);
+    run(0, "history");
+    assertThat(out)
+        .containsPattern("primary unavailable +recovered .* up to 5.8 s")
+        .containsPattern("primary unavailable +blocked .* ongoing")
+        .containsPattern("failover +resolved .* 1.5 s");
+  }
+
+  @Test
   void historyShowsDataLossOfUnknownSizeAsPossible() {
     respond(
         "/incidents",

@@ -60,12 +60,11 @@ final class Fields {
 
   static String duration(JsonNode object, String field) {
     JsonNode millis = object.at("/" + field);
-    if (!millis.isNumber()) {
-      return "";
-    }
-    return millis.asLong() < 1000
-        ? millis.asLong() + " ms"
-        : Math.round(millis.asDouble() / 100) / 10.0 + " s";
+    return millis.isNumber() ? duration(millis.asLong()) : "";
+  }
+
+  static String duration(long millis) {
+    return millis < 1000 ? millis + " ms" : Math.round(millis / 100.0) / 10.0 + " s";
   }
 
   static String size(JsonNode object, String field) {
@@ -96,6 +95,13 @@ final class Fields {
     return object.path(bytesField).asLong() > 0
         ? "at least " + size(object, bytesField) + " of WAL"
         : "possible";
+  }
+
+  /** The API reports the kind FAILOVER even if no standby was promoted. */
+  static String incidentKind(JsonNode incident) {
+    return text(incident, "kind").equals("FAILOVER") && !incident.hasNonNull("new_primary")
+        ? "primary unavailable"
+        : label(incident, "kind");
   }
 
   /** The API keeps the state RESOLVED while an incident still needs attention. */

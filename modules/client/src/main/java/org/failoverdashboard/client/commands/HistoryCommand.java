@@ -1,12 +1,13 @@
 package org.failoverdashboard.client.commands;
 
 import static org.failoverdashboard.client.commands.Fields.duration;
-import static org.failoverdashboard.client.commands.Fields.label;
 import static org.failoverdashboard.client.commands.Fields.loss;
 import static org.failoverdashboard.client.commands.Fields.text;
 import static org.failoverdashboard.client.commands.Fields.timestamp;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.time.Instant;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.Table;
 import org.jspecify.annotations.Nullable;
@@ -53,15 +54,46 @@ final class HistoryCommand extends ViewCommand {
       table.add(
           timestamp(incident, "started_at"),
           text(incident, "cluster"),
-          label(incident, "kind"),
+          Fields.incidentKind(incident),
           Fields.incidentState(incident),
           text(incident, "old_primary"),
           text(incident, "new_primary"),
-          duration(
-              incident, incident.hasNonNull("client_outage_ms") ? "client_outage_ms" : "rto_ms"),
+          outage(incident),
           loss(incident, "rpo_bytes"),
           text(incident, "id"));
     }
     return table.orElse("No incidents.");
+  }
+
+  /** Matches the incident page: the time between a recovery and a relapse does not count. */
+  private static String outage(JsonNode incident) {
+    JsonNode start = null;
+    long earlierMs = 0;
+    long previousMs = 0;
+    for (JsonNode phase : incident.path("phases")) {
+      String name = text(phase, "phase");
+      if (start != null && name.equals("SUSPECTED")) {
+        earlierMs += previousMs - start.path("elapsed_ms").asLong();
+      }
+      if (name.equals("SUSPECTED") || name.equals("QUIESCED")) {
+        start = phase;
+      }
+      previousMs = phase.path("elapsed_ms").asLong();
+    }
+    JsonNode clientMs = incident.path("client_outage_ms");
+    JsonNode measuredMs = clientMs.asLong() > 0 ? clientMs : incident.path("rto_ms");
+    if (measuredMs.isNumber()) {
+      return duration(earlierMs + measuredMs.asLong());
+    }
+    if (start == null) {
+      return "";
+    }
+    if (!incident.hasNonNull("ended_at")) {
+      return "ongoing";
+    }
+    Duration lastPeriod =
+        Duration.between(
+            Instant.parse(text(start, "at")), Instant.parse(text(incident, "ended_at")));
+    return "up to " + duration(earlierMs + Math.max(0, lastPeriod.toMillis()));
   }
 }

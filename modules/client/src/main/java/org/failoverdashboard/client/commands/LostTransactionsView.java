@@ -1,7 +1,6 @@
 package org.failoverdashboard.client.commands;
 
 import static org.failoverdashboard.client.commands.Fields.formatLines;
-import static org.failoverdashboard.client.commands.Fields.label;
 import static org.failoverdashboard.client.commands.Fields.loss;
 import static org.failoverdashboard.client.commands.Fields.optionalLine;
 import static org.failoverdashboard.client.commands.Fields.text;
@@ -22,7 +21,7 @@ final class LostTransactionsView {
     JsonNode incident = view.path("incident");
     Table summaryTable = new Table("Incident:", text(incident, "id"));
     summaryTable.add("Cluster:", text(incident, "cluster"));
-    summaryTable.add("Kind:", label(incident, "kind"));
+    summaryTable.add("Kind:", Fields.incidentKind(incident));
     summaryTable.add("Started:", timestamp(incident, "started_at"));
     summaryTable.add("State:", Fields.incidentState(incident));
     summaryTable.add("Data loss:", loss(incident, "rpo_bytes"));
