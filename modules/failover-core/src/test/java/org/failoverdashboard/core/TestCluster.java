@@ -584,6 +584,10 @@ public final class TestCluster {
         .withDiagnosis(Diagnosis.Kind.PRIMARY_DEAD);
   }
 
+  public TestCluster shutDownLongAgo(String name) {
+    return addProbeResult(name, new ProbeResult.Failed(FailureKind.REFUSED, "refused", 0L));
+  }
+
   public TestCluster fails(String name, FailureKind kind) {
     return addProbeResult(name, new ProbeResult.Failed(kind, kind.name()));
   }

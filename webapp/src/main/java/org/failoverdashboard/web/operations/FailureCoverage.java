@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.failover.api.FailoverPrediction;
@@ -134,7 +135,7 @@ public record FailureCoverage(
   }
 
   /** A lost host stands for its region only if the cluster has no other node there. */
-  private static boolean provesCoverage(Incident incident, FailureScope scope, Cluster cluster) {
+  static boolean provesCoverage(Incident incident, FailureScope scope, Cluster cluster) {
     if (incident.newPrimary() == null
         || incident.rtoMs() == null
         || incident.reached(IncidentPhase.ORDERED).isPresent()) {
@@ -143,7 +144,9 @@ public record FailureCoverage(
     return switch (scope) {
       case PROCESS ->
           wasConfirmedAs(incident, FailureKind.REFUSED, FailureKind.RESET)
-              && !wasConfirmedAs(incident, FailureKind.BLOCKED);
+              && !wasConfirmedAs(incident, FailureKind.BLOCKED)
+              && incident.phases().stream()
+                  .noneMatch(phase -> phase.reason().contains(Decision.ORDERLY_SHUTDOWN));
       case HOST ->
           wasConfirmedAs(
               incident, FailureKind.TIMED_OUT, FailureKind.UNROUTABLE, FailureKind.UNRESOLVED);

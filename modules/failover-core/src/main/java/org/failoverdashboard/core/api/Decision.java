@@ -32,6 +32,9 @@ public record Decision(
     List<GuardVeto> lifted,
     List<InstanceVote> votes,
     @Nullable Duration expectedOutage) {
+  /** Part of the reason if the primary did not crash. Stored incidents are matched against it. */
+  public static final String ORDERLY_SHUTDOWN = "the primary was shut down normally";
+
   /** Creates a decision without a predicted outage. */
   public Decision(
       String rule,

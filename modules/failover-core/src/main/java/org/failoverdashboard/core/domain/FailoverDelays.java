@@ -14,12 +14,17 @@ final class FailoverDelays {
 
   /** The grace period starts when the shutdown ends, because its checkpoint can take minutes. */
   static Duration remainingShutdownGrace(DecisionSnapshot snapshot) {
-    return failedPrimary(snapshot)
-        .flatMap(NodeObservations::failure)
-        .map(ProbeResult.Failed::shutdownNanos)
+    return shutdownNanos(snapshot)
         .map(sinceNanos ->
             policy(snapshot).shutdownGrace().minusNanos(snapshot.nowNanos() - sinceNanos))
         .orElse(Duration.ZERO);
+  }
+
+  /** Returns when the primary was last seen shutting down; empty after a crash. */
+  static Optional<Long> shutdownNanos(DecisionSnapshot snapshot) {
+    return failedPrimary(snapshot)
+        .flatMap(NodeObservations::failure)
+        .map(ProbeResult.Failed::shutdownNanos);
   }
 
   /** A primary that restarts loses nothing, so it is preferred to a failover that may lose data. */

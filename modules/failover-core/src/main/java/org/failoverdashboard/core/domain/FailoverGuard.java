@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.GuardVeto;
@@ -90,8 +91,9 @@ public enum FailoverGuard {
       "start the primary, wait, or fail over now",
       FailoverDelays::remainingShutdownGrace,
       snapshot ->
-          "the primary was shut down normally, and the policy waits %s for it to restart"
-              .formatted(UnitFormat.time(policy(snapshot).shutdownGrace()))),
+          "%s, and the policy waits %s for it to restart"
+              .formatted(
+                  Decision.ORDERLY_SHUTDOWN, UnitFormat.time(policy(snapshot).shutdownGrace()))),
   DATA_LOSS_DELAY(
       "start the primary, wait, or fail over now",
       FailoverDelays::remainingDataLossDelay,

@@ -581,6 +581,9 @@ public final class RuleTable {
             .map(candidate -> "; " + candidate.node().name() + " " + candidate.blockedBy())
             .collect(Collectors.joining());
     return facts.snapshot().diagnosis().evidence()
+        + FailoverDelays.shutdownNanos(facts.snapshot())
+            .map(_ -> "; " + Decision.ORDERLY_SHUTDOWN)
+            .orElse("")
         + "; "
         + candidateName
         + " is the promotion candidate"

@@ -457,6 +457,13 @@ final class RuleTableTest {
   }
 
   @Test
+  void failoverReasonDistinguishesShutdownFromCrash() {
+    assertThat(TestCluster.deadPrimary().shutDownLongAgo("alpha").snapshot().decide().reason())
+        .contains("shut down normally", "is the promotion candidate");
+    assertThat(TestCluster.deadPrimary().snapshot().decide().reason()).doesNotContain("shut down");
+  }
+
+  @Test
   void reasonListsIneligibleStandbys() {
     TestCluster cluster = TestCluster.deadPrimary().neverPromote("beta");
 
