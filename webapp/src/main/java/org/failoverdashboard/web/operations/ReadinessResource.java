@@ -28,6 +28,7 @@ import org.failoverdashboard.failover.api.ClusterAssessment;
 import org.failoverdashboard.failover.api.FailoverPrediction;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.PredictionService;
+import org.failoverdashboard.failover.api.PredictionService.ScopedAssessment;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionComponents;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -161,7 +162,8 @@ public class ReadinessResource {
     } else if (now) {
       readinessService.checkServers(cluster.id());
     }
-    ClusterAssessment assessment = predictionService.assess(cluster.id());
+    ScopedAssessment scoped = predictionService.assessByScope(cluster.id());
+    ClusterAssessment assessment = scoped.assessment();
     FailoverPrediction prediction = assessment.explanation();
     List<Incident> incidents =
         incidentService.recent(ExplainResource.MAX_INCIDENTS).stream()
@@ -175,19 +177,20 @@ public class ReadinessResource {
         cluster,
         assessment,
         prediction == null ? null : ExplainResource.toItem(prediction, incidents),
-        prediction == null ? List.of() : coverage(cluster, assessment.verdict(), incidents),
+        prediction == null ? List.of() : coverage(cluster, scoped, incidents),
         incidents,
         walRemoval,
         readinessService.settings(cluster.id()).orElse(null));
   }
 
   private List<FailureCoverage> coverage(
-      Cluster cluster, FailoverVerdict verdict, List<Incident> incidents) {
+      Cluster cluster, ScopedAssessment scoped, List<Incident> incidents) {
+    FailoverVerdict verdict = scoped.assessment().verdict();
     String primaryRegion =
         Optional.ofNullable(cluster.primary()).flatMap(cluster::node).map(Node::region).orElse("");
     RegionComponents components =
         RegionComponents.of(primaryRegion, instances.all(), Optional.empty(), Optional.empty());
-    return predictionService.byScope(cluster.id()).entrySet().stream()
+    return scoped.predictions().entrySet().stream()
         .map(it ->
             FailureCoverage.assess(it.getKey(), it.getValue(), verdict, components, incidents))
         .toList();

@@ -20,9 +20,6 @@ public interface PredictionService {
   /** Predicts the effect of resuming the cluster now. */
   ResumePreview resume(ClusterId cluster);
 
-  /** Returns the current verdict of a cluster, with its details. */
-  ClusterAssessment assess(ClusterId cluster);
-
   /**
    * Assesses every monitored cluster. Considers the circuit breaker only if it has tripped:
    * predicting that for each cluster would take quadratic time.
@@ -32,6 +29,17 @@ public interface PredictionService {
   /** Returns whether {@link #assessAll} would find the cluster ready. Cheap during an outage. */
   boolean isReady(ClusterId cluster);
 
-  /** Predicts each kind of failure of the primary; empty if the cluster has none. */
-  Map<FailureScope, FailoverPrediction> byScope(ClusterId cluster);
+  /**
+   * Assesses a cluster and predicts each kind of failure of its primary. All results come from the
+   * same observations, because the best candidate can change with every probe.
+   */
+  ScopedAssessment assessByScope(ClusterId cluster);
+
+  /**
+   * An assessment with a prediction for each kind of failure.
+   *
+   * @param predictions empty if the assessment has no explanation
+   */
+  record ScopedAssessment(
+      ClusterAssessment assessment, Map<FailureScope, FailoverPrediction> predictions) {}
 }

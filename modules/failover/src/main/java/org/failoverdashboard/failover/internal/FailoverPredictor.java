@@ -75,18 +75,6 @@ final class FailoverPredictor implements PredictionService {
         .orElseGet(() -> new ResumePreview(false, "The cluster is not monitored yet."));
   }
 
-  @Override
-  public ClusterAssessment assess(ClusterId cluster) {
-    return monitoring
-        .cluster(cluster)
-        .map(observed ->
-            assess(
-                observed.diagnosis().kind().acceptsWrites()
-                    ? snapshotFactory.ifPrimaryLost(observed)
-                    : snapshotFactory.snapshot(observed)))
-        .orElse(ClusterAssessment.PENDING);
-  }
-
   private ClusterAssessment assess(DecisionSnapshot snapshot) {
     DecisionSnapshot now = snapshot.ifLeading();
     Cluster cluster = now.observations().cluster();
@@ -168,25 +156,31 @@ final class FailoverPredictor implements PredictionService {
   }
 
   @Override
-  public Map<FailureScope, FailoverPrediction> byScope(ClusterId id) {
+  public ScopedAssessment assessByScope(ClusterId id) {
     ClusterObserved observed = monitoring.cluster(id).orElse(null);
-    if (observed == null || observed.observations().primary().isEmpty()) {
-      return Map.of();
+    if (observed == null) {
+      return new ScopedAssessment(ClusterAssessment.PENDING, Map.of());
     }
-    Cluster cluster = observed.observations().cluster();
+    DecisionSnapshot now = freshSnapshot(observed).ifLeading();
+    ClusterAssessment assessment = assess(now);
+    FailoverPrediction crash = assessment.explanation();
+    if (crash == null || observed.observations().primary().isEmpty()) {
+      return new ScopedAssessment(assessment, Map.of());
+    }
     String region = observed.observations().primary().orElseThrow().node().region();
-    DecisionSnapshot now = snapshotFactory.ifPrimaryLost(observed).ifLeading();
-    return new EnumMap<>(
-        Map.of(
-            FailureScope.PROCESS,
-            predict(cluster, true, now.ifPrimaryDied()),
-            FailureScope.HOST,
-            predict(cluster, true, now.ifHostLost()),
-            FailureScope.REGION,
-            predictWithoutRegion(
-                observed,
-                region,
-                snapshotFactory.predictMassFailure(node -> node.region().equals(region)))));
+    MassFailure massFailure =
+        snapshotFactory.predictMassFailure(node -> node.region().equals(region));
+    Map<FailureScope, FailoverPrediction> predictions = new EnumMap<>(FailureScope.class);
+    predictions.put(FailureScope.PROCESS, crash);
+    predictions.put(FailureScope.HOST, predict(crash.cluster(), true, now.ifHostLost()));
+    predictions.put(FailureScope.REGION, predictWithoutRegion(observed, region, massFailure));
+    return new ScopedAssessment(assessment, predictions);
+  }
+
+  private DecisionSnapshot freshSnapshot(ClusterObserved observed) {
+    return observed.diagnosis().kind().acceptsWrites()
+        ? snapshotFactory.ifPrimaryLost(observed)
+        : snapshotFactory.snapshot(observed);
   }
 
   private static boolean hasNodeIn(Cluster cluster, String region) {
