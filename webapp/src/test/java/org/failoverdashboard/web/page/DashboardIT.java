@@ -51,6 +51,7 @@ final class DashboardIT extends BrowserFaultTestBase {
         .isVisible();
     page.waitForLoadState(LoadState.NETWORKIDLE);
     dashboardBrowser.screenshot("incident");
+    dashboardBrowser.assertOnFirstScreen("incident", "#summary");
     page.keyboard().press("/");
     page.keyboard().type("incident orders");
     assertThat(dashboardBrowser.find("#found [role=option]:has-text('orders 20')").first())
