@@ -88,6 +88,10 @@ public record DomainEvent(
         : null;
   }
 
+  public static String regionStream(String code) {
+    return "region:" + code;
+  }
+
   public static String clusterStream(String clusterName) {
     return CLUSTER_PREFIX + clusterName;
   }

@@ -15,8 +15,11 @@ enum LabFault {
   /** An outage that comes and goes. */
   FLAPPING,
   /** The nodes do not hear each other; observers and clients hear all. */
-  PARTITION;
+  PARTITION,
+  /** Packets are delayed in every other second. A proxy cannot drop them. */
+  DEGRADATION;
 
+  private static final LinkFault RETRANSMISSION = LinkFault.delayed(Duration.ofMillis(100));
   private static final Duration FLAP_INTERVAL = Duration.ofSeconds(2);
 
   /**
@@ -36,7 +39,7 @@ enum LabFault {
   /** Whether observers and clients are concerned too. */
   boolean affectsClients() {
     return switch (this) {
-      case OUTAGE, SILENCE, FLAPPING -> true;
+      case OUTAGE, SILENCE, FLAPPING, DEGRADATION -> true;
       case LAG, PARTITION -> false;
     };
   }
@@ -46,6 +49,7 @@ enum LabFault {
     return switch (this) {
       case LAG -> LinkFault.lagging(lag);
       case OUTAGE -> LinkFault.CUT;
+      case DEGRADATION -> elapsed.toSeconds() % 2 == 0 ? RETRANSMISSION : LinkFault.NONE;
       case SILENCE, PARTITION -> LinkFault.SILENT;
       case FLAPPING -> elapsed.dividedBy(FLAP_INTERVAL) % 2 == 0 ? LinkFault.CUT : LinkFault.NONE;
     };

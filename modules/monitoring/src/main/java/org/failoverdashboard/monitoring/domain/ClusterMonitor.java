@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -67,6 +68,7 @@ public final class ClusterMonitor {
   private volatile Known known;
 
   private volatile boolean closed;
+  private volatile @Nullable Degradation degradation;
   private volatile boolean usingLocalInventory;
 
   /** Creates an instance that requests no keepalives. */
@@ -207,6 +209,13 @@ public final class ClusterMonitor {
   public void setLocalCopy(boolean value) {
     if (value != usingLocalInventory) {
       usingLocalInventory = value;
+      updateObservations(observations -> observations);
+    }
+  }
+
+  public void setDegradation(@Nullable Degradation value) {
+    if (!Objects.equals(value, degradation)) {
+      degradation = value;
       updateObservations(observations -> observations);
     }
   }
@@ -391,7 +400,8 @@ public final class ClusterMonitor {
         routingOverride(observations),
         SuccessorDetector.possibleSuccessor(observations)
             .map(node -> node.node().id())
-            .orElse(null));
+            .orElse(null),
+        degradation);
   }
 
   /**

@@ -3,6 +3,8 @@ package org.failoverdashboard.monitoring.domain;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.failoverdashboard.monitoring.api.links.Degradation;
+import org.failoverdashboard.monitoring.api.links.FaultLocation;
 import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
 import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
@@ -29,6 +31,17 @@ public final class SimulationOverlay {
       for (Simulation.Place place : simulation.places()) {
         if (place.cluster().equals(view.name())) {
           view = applySimulation(view, simulation, place, now);
+          if (simulation.fault() == SimulatedFault.DEGRADATION
+              && !place.real()
+              && view.degradation() == null) {
+            view =
+                view.with(
+                    new Degradation(
+                        FaultLocation.UNKNOWN,
+                        "Simulated " + simulation.words() + ".",
+                        "Commits are not affected.",
+                        "No action is needed."));
+          }
         }
       }
     }
@@ -76,6 +89,8 @@ public final class SimulationOverlay {
           isFlapUp(simulation, now)
               ? withSimulatedState(node, node.state(), detail, node.lagTime(), simulation)
               : applyOutage(node, place, NodeState.DOWN, detail, simulation);
+      case DEGRADATION ->
+          withSimulatedState(node, node.state(), detail, node.lagTime(), simulation);
       case PARTITION ->
           withSimulatedState(
               node, primary ? node.state() : NodeState.DISCONNECTED, detail, null, simulation);

@@ -24,6 +24,7 @@ import org.failoverdashboard.common.tasks.PeriodicTaskRunner;
 import org.failoverdashboard.common.threads.LoopProgress;
 import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -396,6 +397,16 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   public void setExternallyManaged(ClusterId cluster, boolean external) {
     keepaliveRequester.setExternallyManaged(cluster, external);
     findMonitor(cluster).ifPresent(monitor -> monitor.setExternallyManaged(external));
+  }
+
+  @Override
+  public void setDegradations(Map<String, Degradation> degradations) {
+    monitors.values().forEach(it -> it.setDegradation(degradations.get(it.view().name())));
+  }
+
+  @Override
+  public boolean isNetworkDegraded(ClusterId cluster) {
+    return findMonitor(cluster).map(it -> it.view().degradation()).isPresent();
   }
 
   private Optional<ClusterMonitor> findMonitor(ClusterId cluster) {

@@ -3,9 +3,11 @@ package org.failoverdashboard.monitoring.api.observations;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -62,6 +64,14 @@ public interface MonitoringService {
 
   /** Sets the recorded failures of the rejoin command. */
   default void setRejoinFailures(ClusterId cluster, List<RejoinFailure> failures) {}
+
+  /** Sets the recorded network faults, by the name of the affected cluster. */
+  default void setDegradations(Map<String, Degradation> degradations) {}
+
+  /** Whether a recorded network fault affects the cluster. */
+  default boolean isNetworkDegraded(ClusterId cluster) {
+    return false;
+  }
 
   /** Returns this instance's name. */
   String instanceName();

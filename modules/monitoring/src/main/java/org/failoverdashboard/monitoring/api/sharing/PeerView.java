@@ -8,7 +8,7 @@ import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /**
- * Another instance's reported view of a cluster. It is only displayed; no decision uses it.
+ * Another instance's reported view of a cluster. No failover decision uses it.
  *
  * @param observer the instance's name
  * @param name the cluster's name

@@ -15,7 +15,9 @@ public enum SimulatedFault {
   /** An outage that comes and goes every two seconds. */
   FLAPPING,
   /** The nodes cannot reach each other, but monitoring and clients reach all of them. */
-  PARTITION;
+  PARTITION,
+  /** Some packets arrive late, as after packet loss. */
+  DEGRADATION;
 
   /** Returns the name used by the REST API, the pages and the lab, such as {@code lag}. */
   public String word() {

@@ -2,6 +2,7 @@ package org.failoverdashboard.monitoring.api.views;
 
 import java.time.Instant;
 import java.util.List;
+import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     only writable node of a paused cluster without a published primary; otherwise null
  * @param claimant a node that accepts writes alongside the published primary when it is unclear
  *     which is valid ({@link SuccessorDetector#possibleSuccessor}); otherwise null
+ * @param degradation the network fault that affects the cluster; null if there is none
  */
 public record ClusterView(
     ClusterId id,
@@ -30,7 +32,8 @@ public record ClusterView(
     List<NodeView> nodes,
     Instant since,
     @Nullable NodeId successor,
-    @Nullable NodeId claimant) {
+    @Nullable NodeId claimant,
+    @Nullable Degradation degradation) {
   public ClusterView {
     tags = List.copyOf(tags);
     nodes = List.copyOf(nodes);
@@ -47,12 +50,39 @@ public record ClusterView(
       List<String> tags,
       List<NodeView> nodes,
       Instant since) {
-    this(id, name, term, primary, diagnosis, paused, tags, nodes, since, null, null);
+    this(id, name, term, primary, diagnosis, paused, tags, nodes, since, null, null, null);
   }
 
   public ClusterView with(List<NodeView> newNodes) {
     return new ClusterView(
-        id, name, term, primary, diagnosis, paused, tags, newNodes, since, successor, claimant);
+        id,
+        name,
+        term,
+        primary,
+        diagnosis,
+        paused,
+        tags,
+        newNodes,
+        since,
+        successor,
+        claimant,
+        degradation);
+  }
+
+  public ClusterView with(Degradation newDegradation) {
+    return new ClusterView(
+        id,
+        name,
+        term,
+        primary,
+        diagnosis,
+        paused,
+        tags,
+        nodes,
+        since,
+        successor,
+        claimant,
+        newDegradation);
   }
 
   /**

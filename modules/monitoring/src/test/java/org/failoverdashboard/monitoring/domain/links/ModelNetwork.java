@@ -1,0 +1,207 @@
+package org.failoverdashboard.monitoring.domain.links;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.Observation;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.jspecify.annotations.Nullable;
+
+/** Feeds real samplers with the probes of three regions. Each cluster has its primary in r3. */
+final class ModelNetwork {
+  static final double NO_RESPONSE = Double.POSITIVE_INFINITY;
+  private static final int STEP_MS = 500;
+
+  /** An instance such as {@code i1}, or a node such as {@code c0-r1}. */
+  record Host(String name) {
+    String region() {
+      return "r" + name.charAt(name.length() - 1);
+    }
+  }
+
+  /** Returns the milliseconds that are added to one round trip. */
+  interface Fault {
+    Fault NONE = (_, _) -> 0;
+
+    double delay(Host from, Host to);
+  }
+
+  final Random random;
+  final List<Cluster> clusters;
+  final Map<Host, LinkSampler> samplers = new LinkedHashMap<>();
+  final Map<Host, LinkSampler.Report> reports = new LinkedHashMap<>();
+  long walBytesPerStep = 200;
+  private final Map<String, ServerState.Sender> senders = new HashMap<>();
+  private long nowMs;
+  private long position;
+
+  ModelNetwork(long seed, int clusterCount, String... instances) {
+    random = new Random(seed);
+    clusters = IntStream.range(0, clusterCount).mapToObj(ModelNetwork::cluster).toList();
+    Stream.of(instances).forEach(name -> samplers.put(new Host(name), new LinkSampler(name, null)));
+  }
+
+  static boolean crosses(String region, Host from, Host to) {
+    return from.region().equals(region) != to.region().equals(region);
+  }
+
+  /** Loses this share of the packets in each direction on the region's links. */
+  Fault loss(String region, double share) {
+    return (from, to) -> {
+      double delay = 0;
+      while (crosses(region, from, to) && random.nextDouble() > Math.pow(1 - share, 2)) {
+        delay = 2 * delay + 300;
+      }
+      return delay > 1_500 ? NO_RESPONSE : delay;
+    };
+  }
+
+  /** Returns every location that was reported meanwhile. */
+  Set<String> run(int seconds, Fault fault) {
+    Set<String> located = new TreeSet<>();
+    for (int step = 0; step < seconds * 1000 / STEP_MS; step++) {
+      nowMs += STEP_MS;
+      position += walBytesPerStep;
+      clusters.forEach(cluster -> replicate(cluster, fault));
+      samplers.forEach((instance, sampler) -> {
+        List<ClusterObservations> all =
+            clusters.stream().map(it -> probe(instance, it, fault)).toList();
+        all.forEach(sampler::observe);
+        if (nowMs % LinkSampler.INTERVAL.toMillis() == 0) {
+          reports.put(instance, sampler.closeInterval(all, nowMs * 1_000_000));
+        }
+      });
+      located.addAll(located());
+    }
+    return located;
+  }
+
+  NetworkMeasurements measurements() {
+    return NetworkMeasurements.of(
+        reports.values().stream().flatMap(it -> it.measurements().stream()).toList());
+  }
+
+  List<String> located() {
+    return FaultLocator.locate(measurements(), Set.of()).stream()
+        .map(it -> it.location().label())
+        .toList();
+  }
+
+  private void replicate(Cluster cluster, Fault fault) {
+    Lsn sent = new Lsn(position);
+    for (Node standby : cluster.nodes().subList(1, 3)) {
+      Duration lag = roundTrip(new Host(cluster.nodes().getFirst().name()), standby, fault);
+      senders.compute(
+          standby.name(),
+          (name, before) -> {
+            Lsn written = lag == null ? before.written() : sent;
+            return new ServerState.Sender(
+                name, "streaming", "quorum", sent, written, written, written, lag);
+          });
+    }
+  }
+
+  private ClusterObservations probe(Host instance, Cluster cluster, Fault fault) {
+    return new ClusterObservations(
+        cluster,
+        cluster.nodes().stream()
+            .map(node -> {
+              Duration roundTrip = roundTrip(instance, node, fault);
+              ProbeResult result =
+                  roundTrip == null
+                      ? new ProbeResult.Failed(FailureKind.TIMED_OUT, "timed out")
+                      : new ProbeResult.Answered(state(cluster, node, roundTrip));
+              return NodeObservations.none(node)
+                  .after(
+                      new Observation(
+                          node.id(), instance.name(), Instant.EPOCH, nowMs * 1_000_000, result));
+            })
+            .toList());
+  }
+
+  private @Nullable Duration roundTrip(Host from, Node to, Fault fault) {
+    double ms =
+        (from.region().equals(to.region()) ? 1 : 90)
+            + random.nextInt(4)
+            + fault.delay(from, new Host(to.name()));
+    return ms == NO_RESPONSE ? null : Duration.ofMillis((long) ms);
+  }
+
+  private ServerState state(Cluster cluster, Node node, Duration roundTrip) {
+    boolean standby = !node.id().equals(cluster.primary());
+    Lsn lsn = new Lsn(position);
+    List<ServerState.Sender> streams =
+        standby
+            ? List.of()
+            : cluster.nodes().stream().skip(1).map(it -> senders.get(it.name())).toList();
+    return new ServerState(
+        standby,
+        1,
+        lsn,
+        lsn,
+        null,
+        streams,
+        false,
+        "",
+        "on",
+        false,
+        true,
+        "7",
+        180_000,
+        Instant.EPOCH,
+        Instant.EPOCH,
+        roundTrip,
+        null,
+        null,
+        null,
+        null);
+  }
+
+  private static Cluster cluster(int number) {
+    List<Node> nodes =
+        Stream.of(3, 1, 2)
+            .map(region -> {
+              HostPort address = new HostPort("c" + number + "-r" + region, 5432);
+              return new Node(
+                  new NodeId(new UUID(number, region)),
+                  address.host(),
+                  "r" + region,
+                  address,
+                  address,
+                  Promotion.ALLOWED,
+                  0,
+                  false);
+            })
+            .toList();
+    return new Cluster(
+        new ClusterId(new UUID(number, 0)),
+        "c" + number,
+        Policy.DEFAULT,
+        nodes,
+        1,
+        nodes.getFirst().id(),
+        false,
+        1);
+  }
+}
