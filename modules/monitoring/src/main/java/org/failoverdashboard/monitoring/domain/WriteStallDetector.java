@@ -50,6 +50,9 @@ public final class WriteStallDetector {
     return Optional.ofNullable(primary.writes().check())
         .filter(check -> !isCheckExpired(check, policy, nowNanos))
         .flatMap(check -> detectFromCheck(cluster, primary, check, policy.writeStallLimit()))
+        .filter(stall ->
+            stall.kind() != Kind.COMMITS_STALLED
+                || !primary.writes().confirmsSlowly(policy.writeStallLimit(), nowNanos))
         .or(() -> detectConnectionStall(primary));
   }
 

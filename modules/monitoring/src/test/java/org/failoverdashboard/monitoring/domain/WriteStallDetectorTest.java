@@ -142,6 +142,37 @@ class WriteStallDetectorTest {
   }
 
   @Test
+  void slowCommitsAreNotStalledWhileTheStandbysConfirmThem() {
+    assertThat(diagnosisWithBacklog(10_000, 100, 4)).isEqualTo(Kind.COMMITS_STALLED);
+    assertThat(diagnosisWithBacklog(11_000, 200, 4)).isEqualTo(Kind.HEALTHY);
+    assertThat(diagnosisWithBacklog(14_000, 200, 4))
+        .as("no progress")
+        .isEqualTo(Kind.COMMITS_STALLED);
+    assertThat(diagnosisWithBacklog(15_000, 300, 10))
+        .as("too slow")
+        .isEqualTo(Kind.COMMITS_STALLED);
+    assertThat(diagnosisWithBacklog(16_000, 400, 0))
+        .as("another cause")
+        .isEqualTo(Kind.COMMITS_STALLED);
+  }
+
+  private Kind diagnosisWithBacklog(long ms, long flushed, int lagSeconds) {
+    Lsn lsn = new Lsn(flushed);
+    var slow =
+        new ServerState.Sender(
+            "us", "streaming", "quorum", lsn, lsn, lsn, lsn, Duration.ofSeconds(lagSeconds));
+    observationScenario
+        .at(ms)
+        .responds(
+            "eu",
+            synchronousPrimary("0/1000", "ANY 1 (us, ap)", sender("ap", "quorum", null), slow))
+        .responds("us", standbyOf("eu", "0/1000"))
+        .responds("ap", standbyOf("eu", "0/1000"))
+        .withWriteCheck("eu", new WriteCheck.Unconfirmed());
+    return diagnosisKind();
+  }
+
+  @Test
   void writeWaitingForDiskIsWriteStall() {
     allRespondAt(10_000).withWriteCheck("eu", STUCK_ON_DISK);
 

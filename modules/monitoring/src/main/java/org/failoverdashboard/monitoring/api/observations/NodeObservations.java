@@ -140,7 +140,7 @@ public record NodeObservations(
           null,
           nextLastMessage(mergedObservation),
           nextLastStreamingNanos(mergedObservation),
-          writes.afterProbe(mergedObservation, state),
+          writes.afterProbe(mergedObservation, lastKnown().orElse(state), state),
           history,
           null,
           detectPromotion(mergedObservation, state),

@@ -1,8 +1,11 @@
 package org.failoverdashboard.monitoring.api.observations;
 
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,24 +18,36 @@ import org.jspecify.annotations.Nullable;
  *     succeed
  * @param committingSinceNanos since when every probe has found a writable primary with enough
  *     synchronous standbys, and no test write has failed; otherwise null
+ * @param slowConfirmationNanos when the standbys last confirmed commits with a delay; null if never
  */
 public record WriteStatus(
     @Nullable WriteCheck check,
     @Nullable Long waitingSinceNanos,
     ProbeResult.@Nullable Failed connectFailure,
-    @Nullable Long committingSinceNanos) {
+    @Nullable Long committingSinceNanos,
+    @Nullable Long slowConfirmationNanos) {
   /** Nothing is known. */
-  public static final WriteStatus UNKNOWN = new WriteStatus(null, null, null, null);
+  public static final WriteStatus UNKNOWN = new WriteStatus(null, null, null, null, null);
+
+  /** A shorter {@code write_lag} does not explain why a test write timed out. */
+  private static final Duration MIN_SLOW_LAG = Duration.ofSeconds(1);
 
   /** Returns the status after a successful probe. */
-  WriteStatus afterProbe(Observation observation, ServerState state) {
+  WriteStatus afterProbe(Observation observation, ServerState previous, ServerState state) {
     if (!state.commitsLackStandbys()) {
       Long sinceNanos = Objects.requireNonNullElse(committingSinceNanos, observation.atNanos());
       boolean writable = !state.inRecovery() && !state.readOnly();
-      return new WriteStatus(check, null, connectFailure, writable ? sinceNanos : null);
+      return new WriteStatus(
+          check,
+          null,
+          connectFailure,
+          writable ? sinceNanos : null,
+          confirmedSlowly(previous, state)
+              ? Long.valueOf(observation.atNanos())
+              : slowConfirmationNanos);
     }
     return waitingSinceNanos == null
-        ? new WriteStatus(check, observation.atNanos(), connectFailure, null)
+        ? new WriteStatus(check, observation.atNanos(), connectFailure, null, null)
         : this;
   }
 
@@ -42,12 +57,14 @@ public record WriteStatus(
         latestCheck,
         waitingSinceNanos,
         connectFailure,
-        isFailure(latestCheck) ? null : committingSinceNanos);
+        isFailure(latestCheck) ? null : committingSinceNanos,
+        slowConfirmationNanos);
   }
 
   /** Returns the status after an attempt to open a new connection. */
   WriteStatus withConnectResult(ProbeResult.@Nullable Failed failure) {
-    return new WriteStatus(check, waitingSinceNanos, failure, committingSinceNanos);
+    return new WriteStatus(
+        check, waitingSinceNanos, failure, committingSinceNanos, slowConfirmationNanos);
   }
 
   /** Returns how long clients have been able to commit; empty if they cannot. */
@@ -55,6 +72,35 @@ public record WriteStatus(
     return committingSinceNanos == null || isFailure(check)
         ? Optional.empty()
         : Optional.of(Duration.ofNanos(nowNanos - committingSinceNanos));
+  }
+
+  /** Whether commits are slow but not blocked: the standbys confirmed some within the limit. */
+  public boolean confirmsSlowly(Duration limit, long nowNanos) {
+    return slowConfirmationNanos != null && nowNanos - slowConfirmationNanos < limit.toNanos();
+  }
+
+  private static boolean confirmedSlowly(ServerState previous, ServerState state) {
+    return confirmingSender(state)
+        .filter(it ->
+            it.writeLag() != null
+                && it.writeLag().compareTo(MIN_SLOW_LAG) >= 0
+                && it.writeLag().compareTo(Degradation.MAX_PAUSE) < 0)
+        .flatMap(now ->
+            confirmingSender(previous)
+                .filter(before -> before.flushed().compareTo(now.flushed()) < 0))
+        .isPresent();
+  }
+
+  /** Returns the sender whose flush position releases the waiting commits. */
+  private static Optional<ServerState.Sender> confirmingSender(ServerState state) {
+    List<ServerState.Sender> senders = state.synchronousSenders();
+    if (senders.isEmpty() || state.synchronousCommit().equals("remote_apply")) {
+      return Optional.empty();
+    }
+    return senders.stream()
+        .sorted(Comparator.comparing(ServerState.Sender::flushed).reversed())
+        .skip(Math.max(0, SynchronousSetting.of(state.synchronousStandbyNames()).needed() - 1))
+        .findFirst();
   }
 
   private static boolean isFailure(@Nullable WriteCheck check) {
