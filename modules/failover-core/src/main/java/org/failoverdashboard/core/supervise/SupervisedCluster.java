@@ -27,6 +27,7 @@ import org.failoverdashboard.core.supervise.incidents.ProgressGrace;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.core.supervise.incidents.RelapseWindow;
 import org.failoverdashboard.core.supervise.operations.PendingOperation;
+import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -242,7 +243,11 @@ public final class SupervisedCluster {
     }
     OpenIncident open = openIncident(snapshot);
     lastUnusableNanos = snapshot.nowNanos();
-    boolean persistent = open.lasts(MIN_INCIDENT_DURATION);
+    boolean persistent =
+        open.lasts(
+            supervisorContext.monitors().isNetworkDegraded(cluster)
+                ? Degradation.MAX_PAUSE
+                : MIN_INCIDENT_DURATION);
     if (persistent && supervisorContext.leadership().leading()) {
       open.suspected(snapshot.diagnosis());
       store(open);

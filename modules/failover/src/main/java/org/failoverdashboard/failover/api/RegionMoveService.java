@@ -20,13 +20,24 @@ public interface RegionMoveService {
    * @param failureDomain whether to include all regions of its failure domain
    * @param reason required
    * @param drill whether to fail back automatically afterwards
+   * @param overrides the checks that every switchover overrides
    */
   record Request(
       RegionMove.Kind kind,
       String region,
       boolean failureDomain,
       @Nullable String reason,
-      boolean drill) {
+      boolean drill,
+      List<String> overrides) {
+    public Request(
+        RegionMove.Kind kind,
+        String region,
+        boolean failureDomain,
+        @Nullable String reason,
+        boolean drill) {
+      this(kind, region, failureDomain, reason, drill, List.of());
+    }
+
     public Request(
         RegionMove.Kind kind, String region, boolean failureDomain, @Nullable String reason) {
       this(kind, region, failureDomain, reason, false);

@@ -16,12 +16,18 @@ import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.tasks.PeriodicTask;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.failover.internal.clients.PollSharing;
 import org.failoverdashboard.failover.internal.instances.AgentAddressStore;
 import org.failoverdashboard.failover.internal.instances.InstanceHeartbeat;
 import org.failoverdashboard.failover.internal.instances.ReservedConnections;
+import org.failoverdashboard.failover.internal.network.AutomaticEvacuation;
+import org.failoverdashboard.failover.internal.network.DegradationMonitor;
+import org.failoverdashboard.failover.internal.network.DegradationStore;
+import org.failoverdashboard.monitoring.api.links.LinkHealth;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sharing.PollChannel;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
@@ -103,5 +109,24 @@ final class FailoverEnvironment {
         new PeriodicTask("publish-agent-address", Duration.ofSeconds(5), agents::publish)
             .when(database::migrated),
         new PeriodicTask("share-load-balancer-polls", Duration.ofSeconds(1), sharing::share));
+  }
+
+  @Produces
+  @Singleton
+  static DegradationMonitor degradations(
+      LinkHealth links,
+      DegradationStore store,
+      AutomaticEvacuation evacuation,
+      MonitoringService monitoring,
+      Leadership leadership,
+      Time time) {
+    return new DegradationMonitor(links, store, evacuation, monitoring, leadership, time);
+  }
+
+  @Produces
+  static PeriodicTask degradationTask(
+      DegradationMonitor monitor, ControlDatabase database, Inventory inventory) {
+    return new PeriodicTask("track-degradations", Duration.ofSeconds(2), monitor::reconcile)
+        .when(() -> database.migrated() && !inventory.isLocalCopy());
   }
 }

@@ -156,6 +156,38 @@ class IncidentMergeIT extends StoredHistory {
         .isEqualTo(5_000);
   }
 
+  @Test
+  void degradationAbsorbsOnlyTheBriefPausesBeforeIt() throws Exception {
+    Source earlier = new Source("one", false).at(-100, "suspected", "recovered");
+    Source suspicion = new Source("one", false).at(0, "suspected").at(2, "recovered");
+    Source longStall = new Source("one", false).at(13, "suspected", "blocked").at(28, "recovered");
+    Source degradation = new Source("one", false);
+    instance.record(
+        new DomainEvent(
+            degradation.id,
+            "region:eu",
+            "incident.suspected",
+            start.plusSeconds(35),
+            Actor.observer("one"),
+            degradation.id,
+            "slow",
+            Map.of(
+                "kind",
+                "DEGRADATION",
+                "scope",
+                "REGION",
+                "regions",
+                List.of("eu"),
+                "clusters",
+                List.of("orders"))));
+    instance.awaitWritten();
+
+    assertListed(earlier, longStall, degradation);
+    assertThat(incident(suspicion).merged().into()).isEqualTo(degradation.id);
+    assertThat(incident(degradation).cluster()).isEmpty();
+    assertThat(incident(degradation).stream()).isEqualTo("region:eu");
+  }
+
   private Source failOver() throws InterruptedException {
     return new Source("one", false)
         .at(0, "suspected")

@@ -363,7 +363,13 @@ public final class OpenIncident {
       String type = type(IncidentPhase.WRITABLE);
       String reason = node.name() + " acknowledges commits";
       emitter.write(
-          cluster, type, emitter.toInstant(end), instanceActor, incident.id(), reason, payload);
+          cluster,
+          type,
+          emitter.toInstant(end),
+          instanceActor,
+          incident.id(),
+          reason,
+          incident.withIsolation(payload));
     }
 
     @Override

@@ -102,6 +102,19 @@ class OpenIncidentTest {
     assertThat(fixture.events).extracting(DomainEvent::id).startsWith(ID).doesNotHaveDuplicates();
   }
 
+  /** An unmarked phase would reopen an incident that the next leader instance has ended. */
+  @Test
+  void formerLeaderMarksEveryPhaseAsIsolated() {
+    open.withLeadership(() -> false);
+
+    open.report("orders", 2).writable(fixture.testCluster.cluster().nodes().getLast());
+    open.blocked("suspended", "a later term has started", Map.of());
+
+    assertThat(fixture.events)
+        .hasSize(3)
+        .allMatch(it -> it.payload().containsKey(IncidentPhase.ISOLATED_FIELD));
+  }
+
   private void emitPhase(IncidentPhase phase) {
     open.phase(phase, INSTANCE_ACTOR, "why", Map.of());
   }

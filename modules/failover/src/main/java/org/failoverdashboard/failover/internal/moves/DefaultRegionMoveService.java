@@ -34,6 +34,7 @@ import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Home;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Row;
 import org.failoverdashboard.failover.internal.moves.RegionMoveStore.Stored;
 import org.failoverdashboard.failover.internal.operations.OperationPreview;
+import org.failoverdashboard.failover.internal.operations.OperationValidator;
 import org.failoverdashboard.failover.internal.operations.Submission;
 import org.failoverdashboard.failover.internal.repository.IdempotentRequest;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -114,6 +115,7 @@ public record DefaultRegionMoveService(
 
   @Override
   public List<ClusterMovePreview> preview(Request request) {
+    OperationValidator.requireSwitchoverOverrides(request.overrides());
     MoveScope moveScope = resolveScope(request);
     Set<String> closedRegions = new HashSet<>(store.closedRegions());
     if (request.kind() == Kind.EVACUATE) {
@@ -147,7 +149,8 @@ public record DefaultRegionMoveService(
                 observed,
                 operationKind(request.kind(), request.drill(), cluster),
                 home.target(request.kind()),
-                closedRegions);
+                closedRegions,
+                request.overrides());
     Optional<Node> target =
         switch (decision.outcome()) {
           case FAIL_OVER -> decision.bestCandidate().map(PromotionCandidate::node);
@@ -337,9 +340,11 @@ public record DefaultRegionMoveService(
   public UUID begin(
       Request request, Actor actor, Set<String> responsibleUsers, @Nullable String idempotencyKey) {
     String reason = ReasonValidator.required(request.reason());
+    OperationValidator.requireSwitchoverOverrides(request.overrides());
     String requestDigest =
-        "%s%s %s %s %s"
+        "%s%s%s %s %s %s"
             .formatted(
+                request.overrides().isEmpty() ? "" : request.overrides(),
                 request.drill() ? "DRILL " : "",
                 request.kind(),
                 request.region(),
@@ -399,7 +404,8 @@ public record DefaultRegionMoveService(
             idempotency,
             responsibleUsers,
             parent,
-            homes),
+            homes,
+            request.overrides()),
         event);
   }
 

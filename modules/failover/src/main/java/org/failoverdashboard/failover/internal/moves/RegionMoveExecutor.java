@@ -216,7 +216,7 @@ public record RegionMoveExecutor(
     boolean retryPending = false;
     for (Row row : move.rows()) {
       if (row.member().state() == State.LEFT && row.attempt() % MAX_ATTEMPTS != 0) {
-        boolean movable = canMove(move.move(), row.home());
+        boolean movable = canMove(move.move(), row.home(), move.overrides());
         if (movable) {
           store.retry(move, row);
         }
@@ -226,7 +226,7 @@ public record RegionMoveExecutor(
     return retryPending;
   }
 
-  private boolean canMove(RegionMove move, Home home) {
+  private boolean canMove(RegionMove move, Home home, List<String> overrides) {
     return monitoring
         .cluster(home.cluster())
         .filter(observed ->
@@ -235,7 +235,8 @@ public record RegionMoveExecutor(
                     observed,
                     moves.operationKind(
                         move.kind(), move.drill(), observed.observations().cluster()),
-                    home.target(move.kind()))
+                    home.target(move.kind()),
+                    overrides)
                 .isEmpty())
         .isPresent();
   }
@@ -262,7 +263,7 @@ public record RegionMoveExecutor(
                 cluster.name(),
                 moves.operationKind(move.kind(), move.drill(), cluster),
                 isFailback ? row.member().home() : null,
-                List.of(),
+                stored.overrides(),
                 Submission.reason(
                     (isFailback ? "failing back " : "evacuating ") + move.place(), move.reason())))
         .map(request ->

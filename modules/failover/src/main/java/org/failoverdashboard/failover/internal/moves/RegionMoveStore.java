@@ -213,8 +213,8 @@ public final class RegionMoveStore {
   private static final String INSERT_SQL =
       """
       insert into region_move (id, kind, drill, place, regions, reason, ordered_kind, ordered_by,
-                               responsible, idempotency_key, request_digest)
-      values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+                               responsible, idempotency_key, request_digest, overrides)
+      values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
       """;
 
   private static final String ADD_MEMBER_SQL =
@@ -306,7 +306,8 @@ public final class RegionMoveStore {
       IdempotentRequest sender,
       Set<String> responsible,
       @Nullable UUID parent,
-      List<Home> homes) {}
+      List<Home> homes,
+      List<String> overrides) {}
 
   /**
    * The execution state of one cluster.
@@ -331,7 +332,7 @@ public final class RegionMoveStore {
   }
 
   /** A move with its clusters. */
-  record Stored(RegionMove move, Set<String> responsible, List<Row> rows) {
+  record Stored(RegionMove move, Set<String> responsible, List<String> overrides, List<Row> rows) {
     long count(State state) {
       return rows.stream().filter(row -> row.member().state() == state).count();
     }
@@ -386,7 +387,8 @@ public final class RegionMoveStore {
         entry.sender().by().name(),
         connection.createArrayOf("text", entry.responsible().toArray()),
         entry.sender().key(),
-        entry.sender().digest());
+        entry.sender().digest(),
+        entry.overrides().toArray(String[]::new));
     if (!isFailback) {
       Sql.update(
           connection, ADD_STILL_EVACUATED_SQL, entry.id(), entry.homes().size(), regionArray);
@@ -556,7 +558,8 @@ public final class RegionMoveStore {
             kind == Kind.EVACUATE && row.getObject("opened_at") == null,
             endedAt,
             members);
-    return new Stored(move, Set.copyOf(readTextArray(row, "responsible")), rows);
+    return new Stored(
+        move, Set.copyOf(readTextArray(row, "responsible")), readTextArray(row, "overrides"), rows);
   }
 
   private static Row readRow(ResultSet row) throws SQLException {

@@ -39,6 +39,7 @@ import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
@@ -289,12 +290,19 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
                     observed.observations(), snapshotFactory.closed(), time.now(), time.nanoTime())
                 .orElse(null);
         // Scheduling connects to all servers, so skip it if the target is down.
-        if (failback != null && isResponding(observed, failback.target())) {
+        if (failback != null
+            && isResponding(observed, failback.target())
+            && mayFailBack(observed.observations().cluster().id())) {
           Submission.of(
               () -> schedule(failback.request(), FAILBACK_ACTOR, Set.of(), failback.key()));
         }
       }
     }
+  }
+
+  private boolean mayFailBack(ClusterId cluster) {
+    return !monitoring.isNetworkDegraded(cluster)
+        && !operations.reader().recentlyEvacuated().contains(cluster);
   }
 
   private static boolean isResponding(ClusterObserved observed, Node node) {
@@ -370,6 +378,9 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
    * clusters when their time has come: that goes over the network.
    */
   private @Nullable String findObstacle(Stored stored) {
+    if (stored.appointment().orderedBy().equals(FAILBACK_ACTOR) && !mayFailBack(stored.cluster())) {
+      return "the network is degraded, or the primary left a degraded region within the last 24 hours";
+    }
     if (managerClient.manages(stored.cluster())) {
       return null;
     }

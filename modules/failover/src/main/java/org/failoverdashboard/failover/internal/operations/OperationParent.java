@@ -15,6 +15,7 @@ public record OperationParent(Type type, UUID id, long attempt) {
     MOVE,
     JOB,
     SCHEDULE,
-    DRILL
+    DRILL,
+    DEGRADATION
   }
 }

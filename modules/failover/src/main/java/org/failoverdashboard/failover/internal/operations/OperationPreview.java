@@ -89,12 +89,13 @@ public record OperationPreview(
       ClusterObserved observed,
       Operation.Kind kind,
       @Nullable NodeId target,
-      Set<String> closedRegions) {
+      Set<String> closedRegions,
+      List<String> overrides) {
     return decideSwitchover(
         snapshot(observed, closedRegions),
         kind,
         target,
-        List.of(),
+        overrides,
         () -> cachedReadiness(observed));
   }
 
@@ -109,11 +110,23 @@ public record OperationPreview(
    */
   public Optional<String> obstacle(
       ClusterObserved observed, Operation.Kind kind, @Nullable NodeId target) {
+    return obstacle(observed, kind, target, List.of());
+  }
+
+  /** Returns the obstacle that remains with these overrides. */
+  public Optional<String> obstacle(
+      ClusterObserved observed,
+      Operation.Kind kind,
+      @Nullable NodeId target,
+      List<String> overrides) {
     Decision decision =
         kind == Operation.Kind.DRILL
-            ? forecast(observed, kind, target, snapshotFactory.closed())
+            ? forecast(observed, kind, target, snapshotFactory.closed(), overrides)
             : SwitchoverRules.decide(
-                snapshotFactory.snapshot(observed).ifLeading(), target, cachedReadiness(observed));
+                snapshotFactory.snapshot(observed).ifLeading(),
+                target,
+                cachedReadiness(observed),
+                overrides);
     return decision.outcome() == DecisionOutcome.SWITCH_OVER
         ? Optional.empty()
         : Optional.of(decision.reason());

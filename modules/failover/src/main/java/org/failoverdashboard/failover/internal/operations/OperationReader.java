@@ -15,6 +15,7 @@ import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
 import org.failoverdashboard.failover.internal.repository.PendingOperationStore;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.jspecify.annotations.Nullable;
 
 /** Reads operations with their results. A started operation shares its id with its failover. */
@@ -103,6 +104,23 @@ public final class OperationReader {
 
   public Optional<Operation> operation(UUID id) {
     return queryOperations(SELECT_SQL + "where operation.id = ?", id).stream().findFirst();
+  }
+
+  /**
+   * Returns the clusters that left a degraded region automatically within 24 hours, unless a later
+   * switchover has moved them. No policy moves them again.
+   */
+  public Set<ClusterId> recentlyEvacuated() {
+    String sql =
+        """
+        select cluster_id from (
+          select distinct on (failover.cluster_id) failover.cluster_id, parent_type
+            from failover join operation using (id)
+           where failover.state = 'COMPLETED' and failover.ended_at > clock_timestamp() - interval '24 h'
+           order by failover.cluster_id, term desc) latest
+         where parent_type = 'DEGRADATION'
+        """;
+    return Set.copyOf(database.list(sql, row -> new ClusterId(row.getObject(1, UUID.class))));
   }
 
   /** Those that wait for a second person, the longest first. */

@@ -75,8 +75,22 @@ public final class OperationValidator {
           case SWITCHOVER, DRILL -> SwitchoverRules.OVERRIDABLE_GUARDS;
           case ADOPT, COMMIT_ALONE -> Set.of();
         };
-    for (int i = 0; i < request.lifts().size(); i++) {
-      String override = request.lifts().get(i);
+    validateOverrides(request.lifts(), allowedOverrides, violations);
+  }
+
+  /**
+   * @throws InvalidInputException if a switchover does not accept one of these overrides
+   */
+  public static void requireSwitchoverOverrides(List<String> overrides) {
+    List<Violation> violations = new ArrayList<>();
+    validateOverrides(overrides, SwitchoverRules.OVERRIDABLE_GUARDS, violations);
+    InvalidInputException.throwIfAny(violations);
+  }
+
+  private static void validateOverrides(
+      List<String> overrides, Set<String> allowedOverrides, List<Violation> violations) {
+    for (int i = 0; i < overrides.size(); i++) {
+      String override = String.valueOf(overrides.get(i));
       if (!allowedOverrides.contains(override)) {
         violations.add(
             new Violation(

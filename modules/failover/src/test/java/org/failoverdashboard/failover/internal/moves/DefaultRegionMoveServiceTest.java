@@ -145,7 +145,9 @@ class DefaultRegionMoveServiceTest {
             localCluster, 0, true, false, false, false, ukEvacuation.rows().getFirst().member());
 
     assertThat(evacuatedClusters(ukEvacuation)).containsExactly(localCluster);
-    assertThat(evacuatedClusters(new Stored(ukEvacuation.move(), Set.of(), List.of(unmovedRow))))
+    assertThat(
+            evacuatedClusters(
+                new Stored(ukEvacuation.move(), Set.of(), List.of(), List.of(unmovedRow))))
         .isEmpty();
   }
 
@@ -214,6 +216,7 @@ class DefaultRegionMoveServiceTest {
             null,
             List.of()),
         Set.of(),
+        List.of(),
         rows);
   }
 

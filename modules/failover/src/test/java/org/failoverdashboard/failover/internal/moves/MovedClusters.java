@@ -101,6 +101,7 @@ abstract class MovedClusters extends ThreeClusters {
   DefaultOperationService operations;
   DefaultRegionMoveService moves;
   RegionMoveExecutor executor;
+  Duration evacuateAfter = Duration.ZERO;
 
   @BeforeEach
   void resetToHealthy() {
@@ -259,8 +260,9 @@ abstract class MovedClusters extends ThreeClusters {
         new Cluster(
             clusterId(number),
             "c" + number,
-            AUTOMATIC_POLICY.with(
-                PolicyField.DRILLS_ALLOWED, drillClusters.contains(clusterId(number))),
+            AUTOMATIC_POLICY
+                .with(PolicyField.DRILLS_ALLOWED, drillClusters.contains(clusterId(number)))
+                .with(PolicyField.EVACUATE_AFTER_MS, evacuateAfter.toMillis()),
             Stream.of(
                     inventoryNode(
                         number == 3 ? thirdClusterRegion : "eu", number, homeNodeId(number)),

@@ -251,7 +251,8 @@ class RegionMoveStoreIT extends ThreeClusters {
         new IdempotentRequest(ANN, key, kind.name()),
         Set.of("ann"),
         null,
-        homes);
+        homes,
+        List.of());
   }
 
   /** Stores the switchover of the cluster's current attempt. */

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param expectedOutageMs the write downtime that the plan of a switchover predicted; otherwise
  *     null
  * @param merged null unless this record is only evidence, which lists and statistics omit
+ * @param degradation null unless this is a network fault, whose {@code cluster} is empty
  */
 public record Incident(
     UUID id,
@@ -55,7 +58,8 @@ public record Incident(
     @Nullable LossReview lossReview,
     @Nullable Long clientOutageMs,
     @Nullable Long expectedOutageMs,
-    @Nullable Merge merged) {
+    @Nullable Merge merged,
+    @Nullable Degradation degradation) {
 
   /** Creates an incident that awaits neither protection nor a loss review. */
   public Incident(
@@ -92,6 +96,7 @@ public record Incident(
         region,
         false,
         false,
+        null,
         null,
         null,
         null,
@@ -150,7 +155,9 @@ public record Incident(
     /** A user requested a change of primary. */
     SWITCHOVER,
     /** A deliberate failover test. */
-    DRILL
+    DRILL,
+    /** A region, a link or a node was slow. */
+    DEGRADATION
   }
 
   public enum State {
@@ -176,6 +183,13 @@ public record Incident(
 
   public Incident {
     phases = List.copyOf(phases);
+  }
+
+  /** Returns the stream of its events. */
+  public String stream() {
+    return degradation == null
+        ? DomainEvent.clusterStream(cluster)
+        : DomainEvent.regionStream(degradation.location().regions().getFirst());
   }
 
   /** When it first came to that phase; empty until then. */

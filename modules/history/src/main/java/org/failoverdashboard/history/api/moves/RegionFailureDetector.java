@@ -100,7 +100,7 @@ public final class RegionFailureDetector {
     return switch (incident.kind()) {
       case FAILOVER -> true;
       case DRILL -> incident.reached(IncidentPhase.ORDERED).isEmpty();
-      case STALL, SWITCHOVER -> false;
+      case STALL, SWITCHOVER, DEGRADATION -> false;
     };
   }
 

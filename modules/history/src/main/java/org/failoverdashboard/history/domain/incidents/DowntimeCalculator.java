@@ -65,7 +65,7 @@ final class DowntimeCalculator {
   /** A drill is either a switchover or an injected fault. */
   private static boolean isPlanned(Incident incident) {
     return switch (incident.kind()) {
-      case FAILOVER, STALL -> false;
+      case FAILOVER, STALL, DEGRADATION -> false;
       case SWITCHOVER -> true;
       case DRILL -> incident.reached(IncidentPhase.ORDERED).isPresent();
     };

@@ -33,8 +33,6 @@ public final class IncidentProjection {
   /** Identifies a lossless promotion in events that predate the {@code loss_excluded} field. */
   private static final String NO_LOSS_PREFIX = "nothing ";
 
-  private static final String CLUSTER_STREAM_PREFIX = DomainEvent.clusterStream("");
-
   private static final Map<String, IncidentPhase> PHASES_BY_EVENT_TYPE =
       Arrays.stream(IncidentPhase.values())
           .collect(Collectors.toUnmodifiableMap(IncidentProjection::type, Function.identity()));
@@ -140,7 +138,7 @@ public final class IncidentProjection {
     Optional<LossReview> review = ClosureEvents.lossReview(events);
     return new Incident(
         id,
-        firstEvent.stream().substring(CLUSTER_STREAM_PREFIX.length()),
+        firstEvent.cluster().orElse(""),
         kind,
         state,
         startedAt,
@@ -170,7 +168,8 @@ public final class IncidentProjection {
         lastStep(steps, IncidentPhase.ORDERED)
             .map(step -> step.numberField("expected_outage_ms"))
             .orElse(null),
-        merge);
+        merge,
+        DegradationEvents.degradation(firstEvent).orElse(null));
   }
 
   /**
@@ -276,6 +275,11 @@ public final class IncidentProjection {
    * that opened an incident without a leader cannot know that another has ended it.
    */
   private static boolean changesState(Step before, Step step) {
+    // A leader instance that was suspended stores its queued phases after those of its successor.
+    if (before.phase() == IncidentPhase.STREAMING_AGAIN
+        || before.phase() == IncidentPhase.RESTORED) {
+      return step.phase() == IncidentPhase.STREAMING_AGAIN || step.phase() == IncidentPhase.CLOSED;
+    }
     return before.phase() != IncidentPhase.CLOSED
         && step.phase() != IncidentPhase.REJOINED
         && (step.phase() != IncidentPhase.RECOVERED || !hasEnded(stateAfter(before.phase())));

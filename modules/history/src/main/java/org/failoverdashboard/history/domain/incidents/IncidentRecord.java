@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,8 @@ public record IncidentRecord(
   /** The time in which another instance replaces an isolated leader. */
   private static final Duration TAKEOVER_TIME = Duration.ofSeconds(6);
 
+  private static final Duration MAX_DETECTION_TIME = Duration.ofMinutes(1);
+
   private static final Comparator<IncidentRecord> BEST_LAST =
       Comparator.comparing(IncidentRecord::acted)
           .thenComparing(it -> it.until() == null)
@@ -55,6 +58,19 @@ public record IncidentRecord(
         && isolated
         && !leader.equals(instance)
         && leaderSince.isBefore(from.plus(TAKEOVER_TIME));
+  }
+
+  /**
+   * Whether this is a brief pause from the time in which a degradation was not recognized yet.
+   *
+   * @param blocked whether commits stalled or a failover was refused; otherwise it was only a
+   *     suspicion
+   */
+  public boolean isSymptomOfDegradation(Instant recognizedAt, boolean blocked) {
+    return mayBeMerged()
+        && until != null
+        && from.isAfter(recognizedAt.minus(MAX_DETECTION_TIME))
+        && (!blocked || until.isBefore(from.plus(Degradation.MAX_PAUSE)));
   }
 
   private boolean mayBeMerged() {

@@ -39,6 +39,7 @@ public record ReliabilityProjection(
   public List<ClusterReliability> of(List<String> clusters, List<Incident> incidents) {
     TreeMap<String, List<Incident>> incidentsByCluster =
         incidents.stream()
+            .filter(incident -> incident.kind() != Kind.DEGRADATION)
             .filter(this::overlapsPeriod)
             .collect(Collectors.groupingBy(Incident::cluster, TreeMap::new, Collectors.toList()));
     clusters.forEach(cluster -> incidentsByCluster.putIfAbsent(cluster, List.of()));

@@ -23,9 +23,11 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.domain.events.EventContent;
+import org.failoverdashboard.history.domain.incidents.DegradationEvents;
 import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.history.domain.incidents.IncidentRecord;
 import org.failoverdashboard.history.domain.incidents.MergeEvents;
+import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,11 +57,12 @@ final class IncidentMerger {
                                         union all select incident_id from failover where state = 'RUNNING')
                   then phases.last_at end as until,
              phases.replaced or incident in (select incident_id from failover) as acted,
-             phases.isolated, lease.held_since, regexp_replace(lease.holder, '/[^/]*$', '') as leader
+             phases.isolated, phases.blocked, lease.held_since, regexp_replace(lease.holder, '/[^/]*$', '') as leader
         from begun
        cross join lateral (
          select max(at) as last_at, (array_agg(type order by position desc))[1] as last_type,
                 bool_or(type in ('incident.promoted', 'cluster.primary_adopted')) as replaced,
+                bool_or(type = 'incident.blocked') as blocked,
                 coalesce(bool_and(payload @> '{"isolated": true}') filter (where type <> 'incident.suspected'),
                          bool_and(payload @> '{"isolated": true}')) as isolated
            from event where event.incident = begun.incident and type = any (?::text[])) phases
@@ -77,7 +80,10 @@ final class IncidentMerger {
           .toList();
 
   private record Row(
-      IncidentRecord incident, @Nullable String leader, @Nullable Instant leaderSince) {}
+      IncidentRecord incident,
+      boolean blocked,
+      @Nullable String leader,
+      @Nullable Instant leaderSince) {}
 
   private final IdGenerator ids;
   private final Time time;
@@ -90,8 +96,51 @@ final class IncidentMerger {
   /** Returns the merges that these stored events call for. Other incidents stay as they are. */
   List<EventContent> mergesAfter(Connection connection, List<EventContent> events)
       throws SQLException {
-    List<EventContent> triggers =
-        events.stream().filter(event -> TRIGGER_TYPES.contains(event.type())).toList();
+    List<EventContent> merges = new ArrayList<>();
+    List<EventContent> triggers = new ArrayList<>();
+    for (EventContent event : events) {
+      if (TRIGGER_TYPES.contains(event.type())) {
+        if (DomainEvent.clusterOf(event.stream()).isPresent()) {
+          triggers.add(event);
+        } else {
+          merges.addAll(mergeSymptoms(connection, event.toDomainEvent()));
+        }
+      }
+    }
+    merges.addAll(mergeDuplicates(connection, triggers));
+    return merges;
+  }
+
+  private List<EventContent> mergeSymptoms(Connection connection, DomainEvent event)
+      throws SQLException {
+    Degradation degradation = DegradationEvents.degradation(event).orElse(null);
+    if (degradation == null) {
+      return List.of();
+    }
+    return readRecords(connection, event.at(), DegradationEvents.clusterStreams(event).stream())
+        .stream()
+        .filter(row -> row.incident().isSymptomOfDegradation(event.at(), row.blocked()))
+        .map(row ->
+            merge(
+                row.incident(),
+                "it was a brief symptom of the degradation of " + degradation.location().label(),
+                Map.of(MergeEvents.INTO_FIELD, event.id().toString())))
+        .toList();
+  }
+
+  private static List<Row> readRecords(Connection connection, Instant now, Stream<String> streams)
+      throws SQLException {
+    return Sql.list(
+        connection,
+        RECORDS_SQL,
+        IncidentMerger::read,
+        EventReader.firstId(now.minus(MAX_INCIDENT_AGE)),
+        streams.distinct().toArray(String[]::new),
+        PHASE_TYPES.toArray(String[]::new));
+  }
+
+  private List<EventContent> mergeDuplicates(Connection connection, List<EventContent> triggers)
+      throws SQLException {
     if (triggers.isEmpty()) {
       return List.of();
     }
@@ -100,13 +149,8 @@ final class IncidentMerger {
             .flatMap(event -> Stream.ofNullable(event.incident()))
             .collect(Collectors.toSet());
     List<Row> rows =
-        Sql.list(
-            connection,
-            RECORDS_SQL,
-            IncidentMerger::read,
-            EventReader.firstId(triggers.getFirst().at().minus(MAX_INCIDENT_AGE)),
-            triggers.stream().map(EventContent::stream).distinct().toArray(String[]::new),
-            PHASE_TYPES.toArray(String[]::new));
+        readRecords(
+            connection, triggers.getFirst().at(), triggers.stream().map(EventContent::stream));
     Map<String, List<IncidentRecord>> byStream =
         rows.stream().map(Row::incident).collect(Collectors.groupingBy(IncidentRecord::stream));
     List<EventContent> merges = new ArrayList<>();
@@ -166,6 +210,7 @@ final class IncidentMerger {
             row.getBoolean("acted"),
             row.getBoolean("isolated"),
             row.getLong("leader_steps")),
+        row.getBoolean("blocked"),
         row.getString("leader"),
         Sql.instantOrNull(row, "held_since"));
   }

@@ -77,7 +77,7 @@ public final class JdbcEventStore implements EventStore {
                        where told.incident = begun.incident and told.type like 'incident.%'
                          and told.type not in ('incident.note_added', 'incident.follow_up_added',
                                                'incident.follow_up_done', 'incident.taken'))) well
-       where well.at is not null
+       where well.at is not null and begun.stream like 'cluster:%'
        order by begun.incident\
       """;
 

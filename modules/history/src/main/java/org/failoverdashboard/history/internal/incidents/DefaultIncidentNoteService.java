@@ -186,7 +186,7 @@ public final class DefaultIncidentNoteService implements IncidentNoteService {
 
   private DomainEvent createEvent(
       Incident incident, String type, Actor actor, String reason, Map<String, Object> payload) {
-    String streamName = DomainEvent.clusterStream(incident.cluster());
+    String streamName = incident.stream();
     return new DomainEvent(
         idGenerator.next(), streamName, type, time.now(), actor, incident.id(), reason, payload);
   }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.charts.ChartService;
@@ -123,7 +122,7 @@ public final class JdbcIncidentReportService implements IncidentReportService {
     return reader
         .between(
             incident.id(),
-            DomainEvent.clusterStream(incident.cluster()),
+            incident.stream(),
             storedEvents.getFirst().position(),
             storedEvents.getLast().position(),
             from,

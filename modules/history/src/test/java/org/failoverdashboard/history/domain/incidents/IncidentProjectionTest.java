@@ -281,6 +281,19 @@ class IncidentProjectionTest {
     assertThat(incident().rtoMs()).isEqualTo(6_500);
   }
 
+  @Test
+  void delayedPhasesOfASuspendedLeaderDoNotReopenTheIncident() {
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "a"));
+    addPhaseFromOtherInstance(IncidentPhase.PROMOTED, 17_000, Map.of("node", "b"));
+    addPhaseFromOtherInstance(IncidentPhase.STREAMING_AGAIN, 18_000, Map.of());
+    addPhase(IncidentPhase.CONFIRMED, 3_500, Map.of());
+    addPhase(IncidentPhase.PROMOTED, 3_800, Map.of("node", "b", "loss_bytes", 0));
+    addPhase(IncidentPhase.BLOCKED, 150_000, Map.of(IncidentPhase.ISOLATED_FIELD, true));
+
+    assertThat(incident().state()).isEqualTo(State.RESOLVED);
+    assertThat(incident().rpoBytes()).isZero();
+  }
+
   /** Told by an observer that did not see the beginning. */
   private void addPhaseFromOtherInstance(
       IncidentPhase phase, double elapsedMs, Map<String, Object> payload) {

@@ -45,6 +45,8 @@ import java.util.List;
  *     would lose one needs an override
  * @param walRetentionBytes the {@code wal_keep_size} for nodes on which no user has set it; 0 sets
  *     none
+ * @param evacuateAfter how long the primary's region must be degraded before an automatic
+ *     switchover; zero disables it
  */
 public record Policy(
     boolean automaticFailover,
@@ -75,7 +77,8 @@ public record Policy(
     SynchronousGoal synchronousGoal,
     NoStandbyAction onNoStandby,
     boolean preserveLogicalSlots,
-    long walRetentionBytes) {
+    long walRetentionBytes,
+    Duration evacuateAfter) {
 
   /**
    * The defaults with the fastest profile. They also complete stored policies that predate a field.

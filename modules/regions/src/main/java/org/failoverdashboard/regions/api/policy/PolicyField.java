@@ -51,7 +51,8 @@ public enum PolicyField {
   /** Off for stored policies, so that an upgrade changes no server and blocks no switchover. */
   PRESERVE_LOGICAL_SLOTS(false),
   /** Off for stored policies, because it needs disk space. */
-  WAL_RETENTION_BYTES(0L, 0, Unit.TEBIBYTE);
+  WAL_RETENTION_BYTES(0L, 0, Unit.TEBIBYTE),
+  EVACUATE_AFTER_MS(0L, 0, Unit.DAY_MS);
 
   /** Constants for the defaults and limits. */
   private static final class Unit {

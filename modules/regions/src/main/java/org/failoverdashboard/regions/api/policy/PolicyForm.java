@@ -41,7 +41,8 @@ public record PolicyForm(
     @Nullable String synchronousGoal,
     @Nullable String onNoStandby,
     @Nullable Boolean preserveLogicalSlots,
-    @Nullable Long walRetentionBytes) {
+    @Nullable Long walRetentionBytes,
+    @Nullable Long evacuateAfterMs) {
 
   /** Nothing declared. */
   public static final PolicyForm EMPTY = PolicyField.emptyForm();

@@ -1,0 +1,222 @@
+package org.failoverdashboard.failover.internal.moves;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.security.SecureRandom;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.UuidV7;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.RegionMove;
+import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.failover.internal.network.AutomaticEvacuation;
+import org.failoverdashboard.failover.internal.network.DegradationMonitor;
+import org.failoverdashboard.failover.internal.network.DegradationStore;
+import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
+import org.failoverdashboard.monitoring.api.links.Degradation;
+import org.failoverdashboard.monitoring.api.links.FaultLocation;
+import org.failoverdashboard.monitoring.api.links.LinkHealth;
+import org.failoverdashboard.monitoring.api.links.LinkSample;
+import org.failoverdashboard.monitoring.api.links.NetworkFault;
+import org.failoverdashboard.monitoring.api.links.RegionLink;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Records degradations and submits their switchovers in a real control database. */
+@Tag("regions")
+class AutomaticEvacuationIT extends MovedClusters implements LinkHealth {
+  private static final FaultLocation REGION = FaultLocation.region("eu");
+
+  private final List<DomainEvent> events = new ArrayList<>();
+  private List<NetworkFault> faults;
+  private boolean destinationHealthy;
+  private DegradationMonitor monitor;
+
+  @BeforeEach
+  void reset() throws SQLException {
+    execute("truncate degradation");
+    events.clear();
+    destinationHealthy = true;
+    evacuateAfter = Duration.ofMinutes(1);
+    startLeader();
+  }
+
+  @Test
+  void newLeaderContinuesTheIncidentAndEndsIt() throws SQLException {
+    measure(REGION, true, 4);
+    assertThat(events).isEmpty();
+    pass(6);
+    startLeader();
+    faults = List.of();
+    pass(30);
+    measure(REGION, true, 20);
+    assertThat(events).extracting(DomainEvent::type).containsExactly("incident.suspected");
+
+    faults = List.of();
+    pass(30);
+    assertThat(events)
+        .hasSize(2)
+        .extracting(DomainEvent::incident)
+        .containsOnly(events.getFirst().id());
+    assertThat(monitor.current()).isEmpty();
+  }
+
+  @Test
+  void submitsEachSwitchoverOnceAfterTheDelay() throws SQLException {
+    patroniClusters.add(clusterId(3));
+    measure(REGION, true, 60);
+    assertThat(submitted()).isEmpty();
+    pass(20);
+    startLeader();
+    pass(20);
+
+    assertThat(submitted()).extracting(Operation::target).containsExactlyInAnyOrder("us1", "us2");
+    assertThat(submitted()).allMatch(it -> it.kind() == Operation.Kind.SWITCHOVER);
+    assertThat(store.closedRegions()).isEmpty();
+  }
+
+  @Test
+  void movesNothingUnlessEveryConditionHolds() throws SQLException {
+    measure(FaultLocation.link("eu", "us"), true, 90);
+    evacuateAfter = Duration.ZERO;
+    measure(REGION, true, 90);
+    evacuateAfter = Duration.ofSeconds(1);
+    measure(REGION, false, 10);
+    destinationHealthy = false;
+    measure(REGION, true, 20);
+
+    assertThat(submitted()).isEmpty();
+    assertThat(action()).contains("no healthy standby");
+  }
+
+  @Test
+  void doesNotMoveAPrimaryAgain() throws SQLException {
+    measure(REGION, true, 80);
+    for (Operation operation : submitted()) {
+      int number = Integer.parseInt(operation.cluster().substring(1));
+      startFailover(operation.id(), number, remoteNodeId(number));
+      completeFailover(operation.id());
+      primary(number, remoteNodeId(number));
+    }
+    measure(FaultLocation.region("us"), true, 90);
+
+    assertThat(submitted()).hasSize(3);
+    assertThat(action()).contains("already moved");
+  }
+
+  @Test
+  void stopsAfterThreeRollbacks() throws SQLException {
+    measure(REGION, true, 80);
+    for (int round = 0; round < 5; round++) {
+      execute(
+          "update operation set ended_at = now() - interval '1 h', ended_as = 'ABANDONED', outcome = 'rolled back'");
+      pass(10);
+    }
+    assertThat(submitted()).hasSize(3 * 3);
+    assertThat(action()).contains("rolled back");
+  }
+
+  @Test
+  void manualEvacuationPassesItsOverrideToTheSwitchovers() {
+    lags.put(remoteNodeId(1), 64L << 20);
+    var request =
+        new RegionMoveService.Request(
+            RegionMove.Kind.EVACUATE, "eu", false, "slow", false, List.of("long-pause"));
+    assertThat(preview(RegionMove.Kind.EVACUATE).getFirst().target()).isNull();
+    assertThat(moves.preview(request).getFirst().target()).isEqualTo("us1");
+
+    moves.begin(request, ANN, Set.of(), null);
+    executor.reconcile();
+    assertThat(submitted().getFirst().lifts()).containsExactly("long-pause");
+    assertThatThrownBy(() ->
+            moves.preview(
+                new RegionMoveService.Request(
+                    RegionMove.Kind.EVACUATE, "us", false, "slow", false, List.of("all"))))
+        .isInstanceOf(InvalidInputException.class);
+  }
+
+  private void startLeader() {
+    UuidV7 ids = new UuidV7(new SystemTime(), new SecureRandom());
+    AuditedDatabase recording =
+        new AuditedDatabase(database, (_, _) -> {}, new EventEmitter(events::add, ids, time));
+    monitor =
+        new DegradationMonitor(
+            this,
+            new DegradationStore(recording, ids, moves.monitoring(), time),
+            new AutomaticEvacuation(
+                moves.monitoring(),
+                moves.snapshotFactory(),
+                moves.preview(),
+                moves.managerClient(),
+                operations,
+                audited),
+            moves.monitoring(),
+            executor.leadership(),
+            time);
+  }
+
+  private void measure(FaultLocation location, boolean ongoing, int seconds) throws SQLException {
+    faults =
+        List.of(
+            new NetworkFault(
+                new Degradation(location, "Slow.", "Slow commits.", "Evacuate."),
+                List.of("c1", "c2", "c3"),
+                true,
+                ongoing));
+    pass(seconds);
+  }
+
+  private void pass(int seconds) throws SQLException {
+    for (int second = 0; second < seconds; second += 2) {
+      time.elapsed = time.elapsed.plusSeconds(2);
+      execute("update degradation set detected_at = detected_at - interval '2 s'");
+      monitor.reconcile();
+    }
+  }
+
+  private List<Operation> submitted() {
+    return operations.page(null, 100);
+  }
+
+  private String action() {
+    return monitor.current().getFirst().degradation().action();
+  }
+
+  @Override
+  public List<NetworkFault> faults(Set<FaultLocation> reported) {
+    return faults;
+  }
+
+  @Override
+  public boolean isHealthyDestination(FaultLocation node, String degradedRegion) {
+    return destinationHealthy;
+  }
+
+  @Override
+  public List<RegionLink> links() {
+    return List.of();
+  }
+
+  @Override
+  public Map<List<String>, List<LinkSample>> history(Instant from, Duration step) {
+    return Map.of();
+  }
+
+  @Override
+  public Optional<Duration> commitLatency(ClusterId cluster) {
+    return Optional.empty();
+  }
+}
