@@ -51,9 +51,10 @@ tests:
       - {series: 'failover_cluster_diagnosis{cluster="both", diagnosis="two_primaries", instance="one"}', values: 1x100}
       - {series: 'failover_cluster_diagnosis{cluster="stuck", diagnosis="commits_stalled", instance="one"}', values: 1x100}
       - {series: 'failover_cluster_commit_seconds{cluster="stuck", instance="one"}', values: 3x100}
-      - {series: 'failover_cluster_commit_seconds{cluster="tired", instance="one"}', values: 0.7x100}
-      - {series: 'failover_cluster_commit_seconds{cluster="tired", instance="two"}', values: 0.8x100}
+      - {series: 'failover_cluster_commit_seconds{cluster="tired", instance="one"}', values: 0.7x77 0.1 0.7x21}
+      - {series: 'failover_cluster_commit_seconds{cluster="tired", instance="two"}', values: 0.8x77 0.1 0.8x21}
       - {series: 'failover_region_closed{region="us", instance="one"}', values: 0x100}
+      - {series: 'failover_cluster_network_degraded{cluster="tired", instance="one"}', values: 1x100}
       - {series: 'failover_incidents_open{state="blocked", instance="one"}', values: 2x100}
       - {series: 'failover_cluster_ready{cluster="bare", instance="one"}', values: 0x100}
       - {series: 'failover_cluster_ready{cluster="stuck", instance="one"}', values: 0x100}
@@ -93,6 +94,7 @@ tests:
           - {labels: '{alertname="FailoverReplicationLag"}', value: 2}
           - {labels: '{alertname="FailoverPrimarySlow"}', value: 1}
           - {labels: '{alertname="FailoverSlowCommits"}', value: 1}
+          - {labels: '{alertname="FailoverNetworkDegraded"}', value: 1}
           - {labels: '{alertname="FailoverRegionLost"}', value: 1}
           - {labels: '{alertname="FailoverNotReady"}', value: 1}
           - {labels: '{alertname="FailoverPaused"}', value: 1}

@@ -139,14 +139,21 @@ groups:
           runbook_url: docs/operations/monitoring.md#slow
       - alert: FailoverSlowCommits
         expr: |
-          max by (cluster) (failover_cluster_commit_seconds) > 0.5
+          max by (cluster) (quantile_over_time(0.75, failover_cluster_commit_seconds[1m])) > 0.5
             unless on (cluster) (failover_cluster_diagnosis{diagnosis=~"commits_stalled|writes_stalled"} == 1)
-        for: 1m
+        for: 2m
         labels: {severity: warning}
         annotations:
           summary: Commits on {{ $labels.cluster }} take more than 500 ms
           description: Client writes are slow. Check the primary's disk and the synchronous standbys.
           runbook_url: docs/operations/monitoring.md#slow-commits
+      - alert: FailoverNetworkDegraded
+        expr: max by (cluster) (failover_cluster_network_degraded) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: A degraded region, link or node affects {{ $labels.cluster }}
+          description: Commits may be slow. The overview names the location and the recommended action.
+          runbook_url: docs/operations/monitoring.md#region-degraded
       - alert: FailoverRegionLost
         expr: |
           count by (region) (group by (region, node, cluster) (failover_node_up)) > 1

@@ -69,6 +69,7 @@ public final class AlertEvaluator {
     List<AlertChange> changes = new ArrayList<>();
     for (Alert alert : openAlerts) {
       acknowledgment(alert, assignedIncidents.get(alert.cluster())).ifPresent(changes::add);
+      facts.network().incidents().forEach(it -> acknowledgment(alert, it).ifPresent(changes::add));
       Found ongoingMatch = matchesByKey.remove(alert.key());
       if (ongoingMatch == null) {
         if (warmedUp
@@ -102,7 +103,7 @@ public final class AlertEvaluator {
 
   /** The later of the incident assignment and the alert acknowledgment wins. */
   private static Optional<AlertChange> acknowledgment(Alert alert, @Nullable Incident incident) {
-    Assignee assignee = findAssignee(alert.kind(), incident);
+    Assignee assignee = incident == null ? null : incident.holder();
     Alert.Acknowledged previousAcknowledgment = alert.acknowledged();
     return incident != null
             && assignee != null

@@ -42,7 +42,8 @@ public record AlertFacts(
     List<ScheduledSwitchover> calledOff,
     Set<String> closed,
     Map<String, String> polledDeletedClusters,
-    List<String> stalledTasks) {
+    List<String> stalledTasks,
+    NetworkFacts network) {
   /** How long the alert for a missed switchover stays open. */
   private static final Duration MISSED_ALERT_DURATION = Duration.ofHours(1);
 

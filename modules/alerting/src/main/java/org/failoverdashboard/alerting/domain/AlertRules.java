@@ -62,6 +62,7 @@ public final class AlertRules {
               StandbyAlerts.RULES,
               SlotAlerts.RULES,
               RegionAlerts.RULES,
+              NetworkAlerts.RULES,
               ReadinessAlerts.RULES,
               ArchiveAlerts.RULES,
               InstanceAlerts.RULES)
@@ -72,6 +73,9 @@ public final class AlertRules {
 
   /** Whether an alert belongs to an incident, so that both are acknowledged together. */
   public static boolean belongsTo(Incident incident, Alert alert) {
+    if (incident.degradation() != null) {
+      return NetworkAlerts.reports(alert, incident.degradation().location());
+    }
     return isIncidentKind(alert.kind())
         && incident.cluster().equals(alert.cluster())
         && !alert.openedAt().isBefore(incident.startedAt());
@@ -119,10 +123,9 @@ public final class AlertRules {
               || cluster.diagnosis() == Diagnosis.Kind.PRIMARY_DEAD;
       case NO_STANDBY, STANDBY_UNAVAILABLE ->
           cluster.diagnosis().primaryResponds() || cluster.diagnosis() == Diagnosis.Kind.FOLLOWING;
-      case WRITES_STALLED, SLOW, SLOW_COMMITS, SLOWER_THAN_USUAL ->
-          cluster.diagnosis() == Diagnosis.Kind.HEALTHY
-              || cluster.diagnosis() == Diagnosis.Kind.DEGRADED
-              || cluster.diagnosis() == Diagnosis.Kind.FOLLOWING;
+      case WRITES_STALLED -> completesWrites(cluster);
+      case SLOW, SLOW_COMMITS, SLOWER_THAN_USUAL ->
+          completesWrites(cluster) && !PrimaryAlerts.isSlowByNetwork(cluster);
       // An alert has no node field, so the stored summary identifies the standby.
       case LAG ->
           cluster
@@ -134,5 +137,9 @@ public final class AlertRules {
       case SlotAlerts.CONSUMERS_BLOCKED -> SlotAlerts.isPrimaryChecked(cluster);
       default -> true;
     };
+  }
+
+  private static boolean completesWrites(ClusterAlertFacts cluster) {
+    return cluster.diagnosis().acceptsWrites() || cluster.diagnosis() == Diagnosis.Kind.FOLLOWING;
   }
 }

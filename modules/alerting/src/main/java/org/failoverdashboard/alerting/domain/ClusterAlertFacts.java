@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param readiness null until the first readiness check
  * @param incidents open and recently ended incidents
  * @param usual the primary's baseline latency for this hour; null if unknown
- * @param commit the commit latency of the last write probe; null if unknown
+ * @param commit the 75th percentile of the recent commit latency; null if unknown
  * @param unreviewedLosses incidents of any age that await a loss review, newest first
  * @param fencingOnTime whether a returned primary that cannot commit is about to be fenced
  */

@@ -27,7 +27,7 @@ public final class RegionAlerts {
               REGION_LOST,
               CRITICAL,
               Duration.ofSeconds(2),
-              "no node in a region responds while another region does; the region is"
+              "no node in a region responds to any instance outside it, while another region does; the region is"
                   + " not evacuated and has at least two nodes that are not in maintenance",
               "a node in the region responds",
               "Check on the overview that each affected cluster has a primary. This"
@@ -73,6 +73,7 @@ public final class RegionAlerts {
     return nodesByRegion.entrySet().stream()
         .filter(region -> !isolated && !facts.closed().contains(region.getKey()))
         .filter(region -> nodesInService(region).count() > 1 && areUnresponsive(region.getValue()))
+        .filter(region -> !facts.network().isReachedByPeer(region.getKey(), facts))
         .map(region -> createRegionLostMatch(region.getKey(), facts));
   }
 

@@ -18,10 +18,12 @@ import org.failoverdashboard.alerting.domain.AlertFacts;
 import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.ClusterAlertFacts;
 import org.failoverdashboard.alerting.domain.IncidentAlerts;
+import org.failoverdashboard.alerting.domain.NetworkFacts;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.ApprovalService;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.failover.api.DegradationService;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.failover.api.MaintenanceJob;
@@ -36,9 +38,11 @@ import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentChanged;
 import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.monitoring.api.links.LinkHealth;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.ReturnedPrimaries;
+import org.failoverdashboard.monitoring.api.sharing.PeerViews;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
@@ -73,6 +77,9 @@ public class AlertMonitor {
   private StoredAlerts alerts;
   private ChannelService channelService;
   private ScheduledSteps steps;
+  private LinkHealth links;
+  private DegradationService degradations;
+  private PeerViews peerViews;
   private Time time;
   private Map<NodeId, LatencyBaseline> baselines = Map.of();
   private @Nullable Instant baselineHour;
@@ -104,6 +111,9 @@ public class AlertMonitor {
       StoredAlerts alerts,
       ChannelService channelService,
       ScheduledSteps steps,
+      LinkHealth links,
+      DegradationService degradations,
+      PeerViews peerViews,
       Time time) {
     this.live = live;
     this.monitoring = monitoring;
@@ -121,6 +131,9 @@ public class AlertMonitor {
     this.alerts = alerts;
     this.channelService = channelService;
     this.steps = steps;
+    this.links = links;
+    this.degradations = degradations;
+    this.peerViews = peerViews;
     this.time = time;
   }
 
@@ -192,7 +205,7 @@ public class AlertMonitor {
                         ? List.of()
                         : incidentsByCluster.getOrDefault(view.name(), List.of()),
                     view.primary() == null ? null : baselines.get(view.primary()),
-                    monitoring.commitTime(view.id(), time.nanoTime()).orElse(null),
+                    links.commitLatency(view.id()).orElse(null),
                     unreviewedLosses.getOrDefault(view.name(), List.of()),
                     isFencingOnTime(view)))
             .toList(),
@@ -206,7 +219,13 @@ public class AlertMonitor {
         regionMoves.closed(),
         polls.polledClustersExcept(
             live.clusters().stream().map(ClusterView::name).collect(Collectors.toSet())),
-        steps.stalls(time.nanoTime()));
+        steps.stalls(time.nanoTime()),
+        new NetworkFacts(
+            degradations.current(),
+            peerViews.all(),
+            incidents.stream()
+                .filter(it -> it.degradation() != null && it.endedAt() == null)
+                .toList()));
   }
 
   private boolean isFencingOnTime(ClusterView view) {

@@ -361,7 +361,8 @@ class AlertRulesTest {
                 List.of(),
                 Set.of(),
                 Map.of(),
-                List.of("rejoin-nodes is stuck")),
+                List.of("rejoin-nodes is stuck"),
+                NetworkFacts.NONE),
             Map.of(
                 "fleet/task-stalled",
                 "Periodic work has stalled on the leader instance: rejoin-nodes is stuck",
@@ -417,7 +418,8 @@ class AlertRulesTest {
             List.of(),
             Set.of(),
             Map.of(),
-            List.of());
+            List.of(),
+            NetworkFacts.NONE);
 
     assertThat(AlertScopeValidator.kind("approval-waits").hits().apply(facts))
         .containsExactly(
@@ -448,7 +450,8 @@ class AlertRulesTest {
             AlertFacts.calledOff(List.of(missedSwitchover), now),
             Set.of(),
             Map.of(),
-            List.of());
+            List.of(),
+            NetworkFacts.NONE);
 
     assertThat(AlertScopeValidator.kind("switchover-called-off").hits().apply(facts))
         .extracting(AlertMatch::summary)

@@ -46,7 +46,8 @@ public final class Fleets {
         List.of(),
         closedRegions,
         Map.of(),
-        List.of());
+        List.of(),
+        NetworkFacts.NONE);
   }
 
   static ClusterAlertFacts cluster(

@@ -32,6 +32,7 @@ import org.failoverdashboard.history.api.charts.ChartService;
 import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.monitoring.api.links.LinkHealth;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
@@ -56,7 +57,7 @@ class AlertMonitorTest {
     AlertMonitor monitor =
         new AlertMonitor(
             stub(LiveClusterViews.class, () -> List.of(orders)),
-            stubMonitoring(commitTime),
+            stub(MonitoringService.class, Optional::empty),
             stub(ReadinessService.class, Optional::empty),
             stub(IncidentService.class, List::of),
             stub(
@@ -75,6 +76,9 @@ class AlertMonitorTest {
             unusedAlertStore(time),
             stub(ChannelService.class, List::of),
             new ScheduledSteps(),
+            stub(LinkHealth.class, () -> Optional.of(commitTime)),
+            List::of,
+            List::of,
             time);
 
     for (int hour = 0; hour < 2; hour++) {
@@ -84,15 +88,6 @@ class AlertMonitorTest {
                   orders, null, List.of(), latencyBaseline, commitTime, List.of()));
       time.pass(Duration.ofHours(1));
     }
-  }
-
-  private static MonitoringService stubMonitoring(Duration commitTime) {
-    return (MonitoringService)
-        Proxy.newProxyInstance(
-            MonitoringService.class.getClassLoader(),
-            new Class<?>[] {MonitoringService.class},
-            (_, method, _) ->
-                method.getName().equals("commitTime") ? Optional.of(commitTime) : Optional.empty());
   }
 
   /** Gives the same answer to whatever it is asked. */

@@ -1,0 +1,76 @@
+package org.failoverdashboard.alerting.domain;
+
+import java.util.List;
+import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.api.Severity;
+import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.failover.api.RecordedDegradation;
+import org.failoverdashboard.monitoring.api.links.FaultLocation;
+import org.failoverdashboard.monitoring.api.links.FaultScope;
+
+/** Alerts about a degraded network. A degradation is recorded only once it has lasted. */
+final class NetworkAlerts {
+  private static final String UNTIL = "the probes have been normal for about a minute";
+
+  static final List<AlertRule> RULES =
+      List.of(
+          rule(
+              "region-degraded",
+              "probes across all links of a region are slow or fail for about 30 s",
+              "Commits and clients in other regions can be slow. If primaries run there, evacuate the region on its page or with failover evacuate. The preview shows the expected pause.",
+              FaultScope.REGION),
+          rule(
+              "link-degraded",
+              "probes between two regions are slow or fail for about 30 s, while both regions respond",
+              "Replication across this link can lag or stop. Check the route between the regions. The overview shows the link's history.",
+              FaultScope.LINK),
+          rule(
+              "node-degraded",
+              "probes of one node are slow or fail for about 30 s, while its region is healthy",
+              "Check the load and the network interface of the node's host. If it is the primary, consider a switchover.",
+              FaultScope.NODE),
+          rule(
+              "network-degraded",
+              "probes are slow or fail for about 50 s, and the cause is at an instance or cannot be located",
+              "The databases may be healthy. First check the load and the network of the Failover Dashboard instances.",
+              FaultScope.INSTANCE,
+              FaultScope.UNKNOWN));
+
+  private NetworkAlerts() {}
+
+  static boolean reports(Alert alert, FaultLocation location) {
+    return RULES.stream().anyMatch(it -> it.id().equals(alert.kind()))
+        && (alert.subject().equals(location.label())
+            || location.name().startsWith(alert.subject() + "/"));
+  }
+
+  private static AlertRule rule(String id, String when, String remedy, FaultScope... scopes) {
+    return new AlertRule(
+        id,
+        Severity.WARNING,
+        AlertConditions.NO_DELAY,
+        when,
+        UNTIL,
+        remedy,
+        facts ->
+            facts.network().degradations().stream()
+                .filter(it -> List.of(scopes).contains(it.location().scope()))
+                .map(it -> match(it, facts)));
+  }
+
+  private static AlertMatch match(RecordedDegradation recorded, AlertFacts facts) {
+    FaultLocation location = recorded.location();
+    String region = location.regions().size() == 1 ? location.regions().getFirst() : null;
+    String summary =
+        recorded.degradation().summary()
+            + (recorded.clusters().isEmpty()
+                ? ""
+                : " Affected clusters: " + AlertConditions.abbreviate(recorded.clusters()));
+    return facts.clusters().stream()
+        .filter(it ->
+            location.scope() == FaultScope.NODE && recorded.clusters().contains(it.view().name()))
+        .findFirst()
+        .map(cluster -> cluster.createMatch(region, summary))
+        .orElseGet(() -> AlertMatch.withoutCluster(location.label(), region, summary));
+  }
+}

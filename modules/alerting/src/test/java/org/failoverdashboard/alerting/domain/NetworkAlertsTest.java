@@ -1,0 +1,118 @@
+package org.failoverdashboard.alerting.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.failoverdashboard.failover.api.RecordedDegradation;
+import org.failoverdashboard.failover.api.RunningInstance;
+import org.failoverdashboard.monitoring.api.links.Degradation;
+import org.failoverdashboard.monitoring.api.links.FaultLocation;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.sharing.PeerView;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.junit.jupiter.api.Test;
+
+class NetworkAlertsTest {
+  @Test
+  void degradedRegionIsOneAlertThatReplacesSlowCommits() {
+    Degradation degradation =
+        new Degradation(FaultLocation.region("a"), "Slow.", "Slow commits.", "Evacuate a.");
+    var network =
+        new NetworkFacts(
+            List.of(
+                new RecordedDegradation(
+                    new UUID(0, 1), degradation, List.of("mail", "orders"), Duration.ZERO)),
+            List.of(),
+            List.of());
+
+    assertThat(keys(NetworkFacts.NONE, "c", Fleets.view("mail")))
+        .containsExactly("mail/slow-commits");
+    assertThat(
+            keys(
+                network,
+                "c",
+                Fleets.view("mail").with(degradation),
+                Fleets.view("orders").with(degradation)))
+        .containsExactly("region a/region-degraded");
+  }
+
+  @Test
+  void regionIsNotLostWhileAnInstanceOutsideItReachesIt() {
+    ClusterView[] views =
+        Stream.of("mail", "orders")
+            .map(name ->
+                Fleets.cluster(
+                        name, Diagnosis.Kind.DEGRADED, NodeState.PRIMARY, NodeState.UNREACHABLE)
+                    .view())
+            .toArray(ClusterView[]::new);
+    var unusable = new PeerView.Unusable("mail-2", FailureKind.TIMED_OUT, Fleets.START_TIME);
+    String lost = "region b/region-lost";
+
+    assertThat(keys(peerView(views[0], 1), "c", views)).doesNotContain(lost);
+    assertThat(keys(peerView(views[0], 1), "b", views)).contains(lost);
+    assertThat(keys(peerView(views[0], 10), "c", views)).contains(lost);
+    assertThat(keys(peerView(views[0], 1, unusable), "c", views)).contains(lost);
+  }
+
+  private static NetworkFacts peerView(
+      ClusterView view, int ageSeconds, PeerView.Unusable... unusable) {
+    return new NetworkFacts(
+        List.of(),
+        List.of(
+            new PeerView(
+                "peer",
+                view.id(),
+                view.name(),
+                1,
+                Diagnosis.Kind.HEALTHY,
+                "",
+                List.of(unusable),
+                Duration.ofSeconds(ageSeconds))),
+        List.of());
+  }
+
+  private static List<String> keys(NetworkFacts network, String peerRegion, ClusterView... views) {
+    var peer =
+        new RunningInstance(
+            "peer",
+            new UUID(0, 2),
+            false,
+            Fleets.START_TIME,
+            Duration.ZERO,
+            false,
+            peerRegion,
+            false,
+            null);
+    var clusters =
+        Stream.of(views)
+            .map(view ->
+                new ClusterAlertFacts(
+                    view, null, List.of(), null, Duration.ofSeconds(1), List.of()))
+            .toList();
+    var facts =
+        new AlertFacts(
+            Fleets.START_TIME,
+            clusters,
+            List.of(peer),
+            null,
+            true,
+            true,
+            List.of(),
+            List.of(),
+            List.of(),
+            Set.of(),
+            Map.of(),
+            List.of(),
+            network);
+    return AlertRules.RULES.stream()
+        .flatMap(rule -> rule.hits().apply(facts).map(it -> it.subject() + "/" + rule.id()))
+        .toList();
+  }
+}
