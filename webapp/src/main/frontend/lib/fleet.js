@@ -1,6 +1,6 @@
 // Derives region summaries, replication links and filter results from the live state. Pure.
 
-import { clusterLook, diagnosisLook, nodeLook, SEVERITY, worst } from "./words.js";
+import { clusterLook, diagnosisLook, NETWORK_DEGRADED, nodeLook, SEVERITY, worst } from "./words.js";
 
 const EMPTY = { word: "Empty", icon: "empty", tone: "idle" };
 const HEALTHY = { word: "Healthy", icon: "healthy", tone: "good" };
@@ -35,7 +35,9 @@ function regionLook(nodes) {
 /** A running primary still counts as unhealthy if clients cannot write. */
 function lookThere({ node, cluster }) {
   const own = nodeLook(node.state);
-  return own.tone === "primary" ? worst([own, diagnosisLook(cluster.diagnosis.kind)]) : own;
+  const look = own.tone === "primary" ? worst([own, diagnosisLook(cluster.diagnosis.kind)]) : own;
+  const regions = cluster.degradation?.location.regions;
+  return regions?.length === 1 && regions[0] === node.region ? worst([NETWORK_DEGRADED, look]) : look;
 }
 
 /** Returns the distinct faults simulated on these nodes. */

@@ -8,7 +8,7 @@ export const running = (incident) => incident.ended_at === null;
 /** An incident stays open after its end until the cluster is protected again and any data loss is reviewed. */
 export const isOpen = (incident) => running(incident) || incident.awaiting_protection === true || incident.loss_unreviewed === true;
 
-const KINDS = { FAILOVER: "Failover", STALL: "Write stall", SWITCHOVER: "Switchover", DRILL: "Drill" };
+const KINDS = { FAILOVER: "Failover", STALL: "Write stall", SWITCHOVER: "Switchover", DRILL: "Drill", DEGRADATION: "Degradation" };
 
 /** Names an incident's kind. An unavailable primary is called a failover only once a standby was promoted. */
 export const kindLabel = ({ kind, new_primary: promoted }) => (kind === "FAILOVER" && !promoted ? "Primary unavailable" : KINDS[kind] ?? kind);
@@ -20,7 +20,7 @@ const PROVED_WITHIN_MS = 60_000;
 export const waits = (incident, now) => {
   const { state, phases, started_at: begun } = incident;
   const stands = state === "BLOCKED" || (state === "RUNNING" && phases.at(-1)?.phase === "SUSPECTED" && now - Date.parse(begun) >= PROVED_WITHIN_MS);
-  return stands && actsIn(incident, now) === null;
+  return stands && !incident.degradation && actsIn(incident, now) === null;
 };
 
 /** Formats the data loss. Zero is shown only if loss was ruled out. */
@@ -51,6 +51,9 @@ export function urgentFirst(incidents, now, open = isOpen) {
   return [...incidents].sort((a, b) => urgency(a) - urgency(b) || (a.id < b.id ? 1 : -1));
 }
 
+/** Names the location of a network fault. */
+export const locationLabel = ({ scope, regions, name }) => ({ REGION: `Region ${regions[0]}`, LINK: `Link ${regions.join(" ↔ ")}`, NODE: `Node ${name}` })[scope] ?? "The network";
+
 /** Counts new incidents. */
 export function begunSince(before, now) {
   const known = new Set(before.map(({ id }) => id));
@@ -67,6 +70,7 @@ export const remembered = (newestFirst, most) => newestFirst.filter((incident, a
  */
 export function headline(incident, clusters = []) {
   const { cluster, kind, state, old_primary: from, new_primary: to } = incident;
+  if (incident.degradation) return `${locationLabel(incident.degradation.location)} ${running(incident) ? "is" : "was"} degraded`;
   if (to && from && to !== from) return `${cluster}: ${from} → ${to}`;
   if (kind === "DRILL") return `${cluster}: drill switchover from ${from}`;
   if (kind === "SWITCHOVER") return `${cluster}: switchover from ${from}`;

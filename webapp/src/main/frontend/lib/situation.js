@@ -6,7 +6,7 @@ import { bytes } from "./format.js";
 import { isOpen } from "./incidents.js";
 import { lagAmount, lagLook, lagNeedsAttention, lagStatement, walRemovalIsUrgent, walRemovalOf } from "./lag.js";
 import { maintained } from "./nodes.js";
-import { clusterLook, diagnosisLook, nodeLook } from "./words.js";
+import { clusterLook, diagnosisLook, NETWORK_DEGRADED, nodeLook } from "./words.js";
 
 /** Findings that need an operator even while a failover would work, with their headings. */
 const URGENT = {
@@ -92,6 +92,7 @@ export function problemsOf(cluster, item, incidents, jobs = []) {
   return [
     currentOutage,
     ...urgent.map((finding) => fromFinding(finding, URGENT[finding.check])),
+    cluster.degradation && fromDegradation(cluster),
     ...jobs.filter(({ state, ended_at: ended }) => !ended || state === "FAILED").map(fromJob),
     cluster.paused && { key: "paused", advice: "Resume automatic actions when your work is done.", action: firstDeed(cluster) },
     ...unhealthy.filter((node) => !explained.has(node.name) && !lagging.includes(node)).map(fromNode).map((problem) => withWalRemoval(problem, item)),
@@ -132,6 +133,12 @@ function fromFinding(finding, word) {
     node,
     action: fixFor(finding) ?? SHOW_CHECKS,
   };
+}
+
+function fromDegradation({ degradation: { location, cause, effect, action }, primary, nodes }) {
+  const [region] = location.regions;
+  const holdsPrimary = location.scope === "REGION" && nodes.some((node) => node.name === primary && node.region === region);
+  return { key: "degradation", look: NETWORK_DEGRADED, cause, forecast: effect, advice: action, action: holdsPrimary ? { evacuate: region, word: `Evacuate ${region} …` } : SHOW_REPLICATION };
 }
 
 function fromJob({ id, kind, state, detail, steps }) {

@@ -87,14 +87,16 @@ export const diagnosisLook = (kind) => look(DIAGNOSIS, kind);
 
 /** No automatic actions run on a paused cluster. */
 export const PAUSED = { word: "Paused", icon: "pause", tone: "warning" };
+export const NETWORK_DEGRADED = { word: "Network degraded", icon: "warning", tone: "warning" };
 const LATE = { word: "Standbys lagging", icon: "lagging", tone: "warning" };
 const MISROUTED = { word: "Clients misrouted", icon: "warning", tone: "failed" };
 const NOT_READY = { word: "Cannot fail over", icon: "warning", tone: "warning" };
 
 /** Returns a cluster's status. "Healthy" also requires failover readiness, once that is known. */
-export function clusterLook({ diagnosis, paused, readiness, primary, nodes = [] }) {
+export function clusterLook({ diagnosis, degradation, paused, readiness, primary, nodes = [] }) {
   const seen = diagnosisLook(diagnosis.kind);
   if (seen.tone !== "failed" && readiness?.clients_misrouted) return MISROUTED;
+  if (seen.tone === "good" && degradation) return NETWORK_DEGRADED;
   if (seen.tone !== "good" || diagnosis.kind === "FOLLOWING") return seen;
   if (paused) return PAUSED;
   if (readiness?.now === false && !readiness.watched_only) return NOT_READY;
@@ -125,6 +127,7 @@ export const incidentLook = (incident, now) => incidentLooks(incident, now)[0];
 function stateLook(incident, now) {
   const { state, kind } = incident;
   if (incident.merged) return { word: "Merged", icon: "empty", tone: "idle" };
+  if (incident.degradation && state === "RUNNING") return { word: "Active", icon: "warning", tone: "warning" };
   if (kind === "SWITCHOVER" && state === "RUNNING") return { word: "Switching over", icon: "starting", tone: "primary" };
   const left = actsIn(incident, now);
   const word = left === 0 ? "Failover starting" : `Automatic failover in ${duration(Math.ceil(left / 1000) * 1000)}`;

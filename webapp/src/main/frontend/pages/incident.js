@@ -12,6 +12,7 @@ import { clusterLook, incidentLooks } from "../lib/words.js";
 import { acts, banners, choices, elsewhere, hands } from "../parts/banners.js";
 import { commands } from "../parts/commands.js";
 import { decisions } from "../parts/decisions.js";
+import { latestDegradation, subjectLinks } from "../parts/degradation.js";
 import { feed } from "../parts/feed.js";
 import { gantt } from "../parts/gantt.js";
 import { lossReview } from "../parts/loss-review.js";
@@ -41,12 +42,16 @@ function draw(state, now) {
   if (!incident) return;
   gone.look([incident], state.incidents);
   past ??= Past.of(incident, MARGIN_MS, soon);
-  play(incident);
   const lasting = (incident.ended_at ? Date.parse(incident.ended_at) : now) - Date.parse(incident.started_at);
   show(place("headline"), headline(incident, state.clusters));
   show(place("badges"), incidentLooks(incident, now).map((look) => badge(look)));
-  show(place("when"), h("b", { "data-key": "kind" }, kindLabel(incident)), " · ", h("a", { href: clusterPath(incident.cluster) }, incident.cluster), " · started ", time(incident.started_at, now, true), !isOpen(incident) && [" · ended ", time(incident.ended_at, now, true)]);
+  show(place("when"), h("b", { "data-key": "kind" }, kindLabel(incident)), " · ", subjectLinks(incident), " · started ", time(incident.started_at, now, true), !isOpen(incident) && [" · ended ", time(incident.ended_at, now, true)]);
   show(place("acts"), acts(incident, state, now), hands(incident));
+  if (incident.degradation) {
+    drawDegradation(incident, state, lasting, now);
+    return;
+  }
+  play(incident);
   lossReview(incident, now);
   protection(incident);
   present((running(incident) || incident.awaiting_protection) && state.clusters.find(({ name }) => name === incident.cluster), now);
@@ -60,8 +65,26 @@ function draw(state, now) {
   feed(place("events"), events.filter((event) => event.incident === id || near(event, incident)), now, true);
 }
 
+const line = (name, ...content) => h("div", { "data-key": name }, h("dt", null, name), h("dd", null, content));
+
+/** A degradation has no outage, phases or failover decisions. */
+function drawDegradation(incident, state, lasting, now) {
+  for (const part of ["figures", "phases", "replay", "other-policy", "decisions"]) place(part).closest(".card, .counters").hidden = true;
+  const fault = latestDegradation(incident, state.clusters);
+  const events = past.merged(state.events).filter((event) => event.incident === id || near(event, incident));
+  const clusters = events.find((event) => event.id === id)?.payload.clusters ?? [];
+  show(
+    place("summary"),
+    line("Cause", fault.cause),
+    line("Effect", fault.effect),
+    line("Affected clusters", ...clusters.map((name, at) => [at > 0 && ", ", h("a", { href: clusterPath(name, "history") }, name)])),
+    line("Duration", `About ${duration(Math.max(0, lasting))}${running(incident) ? " so far" : ""}.`),
+    line("Next action", h("b", null, running(incident) ? fault.action : "None.")),
+  );
+  feed(place("events"), events, now, true);
+}
+
 function summary(incident, events, reports, now) {
-  const line = (name, ...content) => h("div", { "data-key": name }, h("dt", null, name), h("dd", null, content));
   const { merged } = incident;
   if (merged) return [line("Evidence only", `This record is not counted, because ${merged.reason}. `, merged.into && h("a", { href: incidentPath(merged.into) }, "Open that incident"))];
   return [

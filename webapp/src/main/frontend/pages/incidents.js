@@ -6,8 +6,9 @@ import { calendar, duration, millis, time } from "../lib/format.js";
 import { Gone } from "../lib/gone.js";
 import { badge } from "../lib/icons.js";
 import { isOpen, kindLabel, rpo, urgentFirst } from "../lib/incidents.js";
-import { ask, clusterPath, incidentPath } from "../lib/links.js";
+import { ask, incidentPath } from "../lib/links.js";
 import { incidentLook, incidentLooks } from "../lib/words.js";
+import { subjectLinks } from "../parts/degradation.js";
 import { load as loadReliability, row as reliabilityRow } from "../parts/reliability.js";
 
 const known = new Map();
@@ -44,7 +45,7 @@ const row = (incident, now) =>
     h("th", { scope: "row" }, h("a", { href: incidentPath(incident.id) }, time(incident.started_at, now))),
     h("td", { "data-label": "State" }, h("span", { class: "badges incident-states" }, incidentLooks(incident, now).map((look) => badge(look)))),
     h("td", { "data-label": "Kind" }, kindLabel(incident)),
-    h("td", { "data-label": "Cluster" }, h("a", { href: clusterPath(incident.cluster) }, incident.cluster)),
+    h("td", { "data-label": "Cluster" }, subjectLinks(incident)),
     h("td", { "data-label": "Primary", "data-wide": true }, change(incident)),
     h("td", { class: "number", "data-label": "RTO" }, millis(incident.rto_ms)),
     h("td", { class: "number", "data-label": "RPO" }, rpo(incident)),

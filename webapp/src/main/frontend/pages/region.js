@@ -1,6 +1,6 @@
 // Region page: nodes, metrics, evacuation, failback and the impact of a region failure.
 
-import { moment, soon, start } from "../frame/frame.js";
+import { isFrozen, moment, soon, start } from "../frame/frame.js";
 import { h, on, place, show } from "../lib/dom.js";
 import { regionsOf } from "../lib/fleet.js";
 import { plural, time } from "../lib/format.js";
@@ -8,6 +8,7 @@ import { badge } from "../lib/icons.js";
 import { ask, path, subject } from "../lib/links.js";
 import { asOf } from "../lib/past.js";
 import { mayAct } from "../lib/rights.js";
+import { LinkTable } from "../parts/link-table.js";
 import { current, moveBadge, MoveOrder, movePath, moveTitle } from "../parts/moves.js";
 import { nodeTable } from "../parts/node-table.js";
 import { RangeCharts } from "../parts/range-charts.js";
@@ -16,6 +17,7 @@ import { tags } from "../parts/tags.js";
 import { dark, WhatIf } from "../parts/what-if.js";
 
 const code = subject();
+const network = asOf() ? null : new LinkTable(soon, isFrozen);
 const nodes = nodeTable(place("nodes-table"), "Cluster");
 /** The region's nodes, highest lag first. */
 let standing = [];
@@ -46,6 +48,7 @@ function draw(state, now) {
   place("nodes-table").hidden = here.nodes.length === 0;
   place("no-nodes").hidden = here.nodes.length > 0;
   nodes(here.nodes, now);
+  network?.draw((each) => each === code, now);
   // Sorted once, because the order would change every second.
   if (standing.length !== here.nodes.length) standing = [...here.nodes].sort((a, b) => (b.node.lag_ms ?? 0) - (a.node.lag_ms ?? 0)).map(({ node, cluster }) => ({ cluster: cluster.name, node: node.name }));
   ranges.draw(state.clusters);

@@ -25,7 +25,10 @@ export class Attention {
 
   render(clusters, incidents, frozen) {
     const withBanner = new Set(incidents.filter(running).map(({ cluster }) => cluster));
-    const all = needingAttention(clusters, incidents).filter(({ name }) => !withBanner.has(name));
+    // A degradation's banner covers its clusters, which are listed only for other problems.
+    const covered = incidents.some((incident) => running(incident) && incident.degradation);
+    const remaining = covered ? clusters.map((cluster) => (cluster.degradation?.location.regions.length > 0 ? { ...cluster, degradation: null } : cluster)) : clusters;
+    const all = needingAttention(remaining, incidents).filter(({ name }) => !withBanner.has(name));
     const listed = all.slice(0, MAX_LISTED);
     this.#assessments = new Map(listed.map(({ name }) => [name, this.#assessments.get(name) ?? new Assessment(() => ask(`/clusters/${encodeURIComponent(name)}/readiness`), this.#changed)]));
     if (all.length === 0) return clusters.length > 0 && withBanner.size === 0 && h("p", { class: "nothing" }, clusters.every(({ readiness }) => readiness) ? "No cluster needs attention." : "The first readiness checks are running …");

@@ -8,6 +8,7 @@ import { actsIn, headline, isOpen, kindLabel, rpo, running, urgentFirst, waits }
 import { ask, clusterPath, incidentPath, path } from "../lib/links.js";
 import { mayAct } from "../lib/rights.js";
 import { incidentLook, phaseWord } from "../lib/words.js";
+import { evacuationOffer, latestDegradation } from "./degradation.js";
 import { phases } from "./phases.js";
 
 /** How long an ended incident stays visible. False alarms disappear immediately. */
@@ -28,7 +29,7 @@ export function banners(state, now, whole) {
 
 /** Renders one line for the active incidents of all other clusters. */
 export function elsewhere(cluster, { incidents }, now) {
-  const others = incidents.filter((incident) => running(incident) && incident.cluster !== cluster);
+  const others = incidents.filter((incident) => running(incident) && !incident.degradation && incident.cluster !== cluster);
   return others.length > 0 && h("p", { class: "notice edge-failed" }, h("a", { href: path("/") }, `Other clusters have ${counted(others, now, "active incident")}`));
 }
 
@@ -46,6 +47,7 @@ function counted(rest, now, noun) {
 
 /** Renders the recommended action for a blocked incident. */
 export function acts(incident, { clusters }, now) {
+  if (incident.degradation) return evacuationOffer(incident, clusters);
   const cluster = clusters.find(({ name }) => name === incident.cluster);
   const alone = actsIn(incident, now) !== null;
   if (!cluster || !running(incident) || !(alone || waits(incident, now)) || !mayAct(cluster.name)) return [];
@@ -83,7 +85,8 @@ on("click", "[data-do=take]", async ({ dataset: { id } }) => {
 
 function banner(incident, state, now, whole) {
   const look = incidentLook(incident, now);
-  const last = incident.phases.at(-1);
+  const fault = incident.degradation && latestDegradation(incident, state.clusters);
+  const last = !fault && incident.phases.at(-1);
   return h(
     "article",
     { class: `incident edge-${look.tone}${whole ? " whole" : ""}${running(incident) ? "" : " ended"}`, "data-key": incident.id, "data-incident": incident.state },
@@ -98,13 +101,14 @@ function banner(incident, state, now, whole) {
       acts(incident, state, now),
       hands(incident),
     ),
-    whole && phases(incident),
-    whole && h("p", { class: "evidence" }, last?.reason ?? ""),
+    fault && h("p", { class: "evidence" }, `${fault.cause} `, h("b", null, fault.effect), ` ${fault.action}`),
+    whole && !fault && phases(incident),
+    whole && !fault && h("p", { class: "evidence" }, last?.reason ?? ""),
   );
 }
 
 export const figures = (incident) =>
-  h(
+  !incident.degradation && h(
     "dl",
     { class: "figures" },
     incident.client_outage_ms > 0 && figure("Client outage", "Time until the client address led to a writable primary", millis(incident.client_outage_ms)),

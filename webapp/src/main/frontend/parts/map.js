@@ -142,4 +142,4 @@ const tooltip = () => ({
 
 const also = (simulated) => simulated.map((fault) => ` · simulated ${fault}`).join("");
 const ofRegion = ({ code, name, look, nodes, simulated }) => [h("b", null, code), ` ${name}`, h("br"), `${look.word} · ${plural(nodes, "node")}${also(simulated)}`];
-const ofLink = ({ from, to, look, clusters, simulated }) => [h("b", null, `${from} → ${to}`), h("br"), `${look.word} · ${clusters.slice(0, 6).join(", ")}${also(simulated)}`];
+const ofLink = ({ from, to, look, clusters, simulated }) => [h("b", null, `${from} → ${to}`), h("br"), `${look.word} · ${clusters.slice(0, 6).join(", ") || "no replication stream"}${also(simulated)}`];

@@ -91,6 +91,7 @@ export class MoveOrder extends Reasoned {
   #body = {};
   /** Renders the preview; null while it is loading. */
   #foreseen = null;
+  #hasBlocked = false;
   #domain = { name: "", regions: 1 };
 
   /**
@@ -115,15 +116,19 @@ export class MoveOrder extends Reasoned {
   open(together, domain) {
     this.#body = together ? { failure_domain: true } : {};
     this.#domain = domain;
+    this.#hasBlocked = false;
     super.open();
     this.#foresee();
   }
 
-  /** Reloads the preview when the scope changes. */
+  /** Reloads the preview when an option changes. */
   draw() {
     const reach = this.value("reach");
-    const chosen = reach === "domain" ? { failure_domain: true } : {};
-    if (reach !== "" && chosen.failure_domain !== this.#body.failure_domain) {
+    const chosen = {
+      failure_domain: reach === "" ? this.#body.failure_domain : reach === "domain" || undefined,
+      override: this.value("pause") === "long" ? ["long-pause"] : undefined,
+    };
+    if (JSON.stringify(chosen) !== JSON.stringify(this.#body)) {
       this.#body = chosen;
       this.#foresee();
     }
@@ -137,6 +142,7 @@ export class MoveOrder extends Reasoned {
     let foreseen;
     try {
       const preview = await ask(this.#rest, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ ...asked, dry_run: true }) });
+      this.#hasBlocked ||= preview.clusters.some(({ blocked_by: reason }) => reason !== null);
       foreseen = () => foresight(preview, ORDERS[this.#kind].none);
     } catch ({ message }) {
       foreseen = () => h("p", { class: "ui-messages-error", role: "alert" }, message);
@@ -156,11 +162,20 @@ export class MoveOrder extends Reasoned {
     );
   }
 
+  #pause() {
+    return this.#kind === "evacuate" && this.#hasBlocked && h(
+      "div",
+      { class: "field wide", "data-key": "pause" },
+      h("label", { for: "evacuate-pause" }, "Clusters whose standbys are far behind"),
+      h("select", { name: "pause", id: "evacuate-pause" }, h("option", { value: "short" }, "Leave them in the region"), h("option", { value: "long" }, "Move them, and accept a long pause")),
+    );
+  }
+
   told() {
     const { title, does, means } = ORDERS[this.#kind];
     return {
       title: `${title}: ${this.#region}${this.#body.failure_domain ? " with its failure domain" : ""}`, does, means, rest: this.#rest, body: this.#body,
-      fields: [this.#reach(), h("section", { class: "wide", "aria-live": "polite", "aria-label": "Preview" }, this.#foreseen?.() ?? h("p", { class: "quiet" }, "Loading preview …"))],
+      fields: [this.#reach(), this.#pause(), h("section", { class: "wide", "aria-live": "polite", "aria-label": "Preview" }, this.#foreseen?.() ?? h("p", { class: "quiet" }, "Loading preview …"))],
     };
   }
 

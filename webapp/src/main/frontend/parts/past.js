@@ -28,8 +28,8 @@ export class Past {
    * Loads all events of an incident, and nearby events of its cluster.
    * @param margin time before and after the incident, in ms
    */
-  static of({ id, cluster, started_at: start, ended_at: end }, margin, changed) {
-    const stream = `cluster:${cluster}`;
+  static of({ id, cluster, degradation, started_at: start, ended_at: end }, margin, changed) {
+    const stream = degradation ? `region:${degradation.location.regions[0]}` : `cluster:${cluster}`;
     return new Past(stream, changed, async (past) => {
       await past.#load({ correlation: id }, -Infinity);
       past.missing = null;

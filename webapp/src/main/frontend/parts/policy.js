@@ -35,6 +35,7 @@ const GROUPS = {
   "Regions": {
     region_order: ["Preferred regions", (value) => (value.length === 0 ? "no preference" : value.join(", "))],
     home: ["Failback", (value) => ({ never: "never", ask: "suggest only" })[value] ?? `between ${value.replace("-", " and ")} UTC`],
+    evacuate_after_ms: ["Leave a degraded region", (value) => (value === 0 ? "never" : `after ${duration(value)}`)],
   },
   "WAL and slots": {
     wal_retention_bytes: ["WAL retention", (value) => (value === 0 ? "not managed" : bytes(value))],

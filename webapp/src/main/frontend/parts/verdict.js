@@ -49,8 +49,8 @@ export function verdict(cluster, item, ageMs, [first, ...others]) {
     first && (first.forecast || !item?.verdict.reason.includes(first.cause)) && problem(first),
     (advice || action) && h("div", { class: "next-step", "data-key": "next" }, action, advice && h("p", null, advice), first?.statement && copyable(first.statement, first.node)),
   ];
-  // A green verdict must not be the headline while data is lost or a job has failed.
-  const problemLeads = item?.verdict.state === "READY" && first?.look?.tone === "failed";
+  // A green verdict must not be the headline while data is lost, a job has failed or the network is degraded.
+  const problemLeads = item?.verdict.state === "READY" && (first?.look?.tone === "failed" || first?.key === "degradation");
   const isLoss = ({ key }) => key === "data-loss";
   const rest = [...others.filter(isLoss).map((loss) => problem(loss, actionLink(cluster, loss.action, null))), ...others.filter((other) => !isLoss(other)).flatMap((other) => [problem(other), fix(other)])];
   return [...(problemLeads ? [...recommendation, ...summary] : [...summary, ...recommendation]), ...rest].filter(Boolean);

@@ -22,5 +22,5 @@ const look = ({ lost }) => (lost ? { word: "Unresponsive", icon: "stale", tone: 
 function trouble({ sees }) {
   const bad = sees.filter(({ diagnosis }) => diagnosisLook(diagnosis).tone !== "good");
   if (sees.length === 0) return "no monitoring data received";
-  return bad.length === 0 ? `monitors ${plural(sees.length, "cluster")}, all healthy` : `reports problems in ${bad.map(({ cluster }) => cluster).slice(0, 5).join(", ")}`;
+  return bad.length === 0 ? `monitors ${plural(sees.length, "cluster")}, no node failures` : `reports problems in ${bad.map(({ cluster }) => cluster).slice(0, 5).join(", ")}`;
 }

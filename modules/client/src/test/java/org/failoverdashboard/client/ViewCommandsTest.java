@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ViewCommandsTest extends ClientFixture {
@@ -178,5 +179,24 @@ class ViewCommandsTest extends ClientFixture {
         "200 {'items':[{'cluster':'billing','rpo_bytes':null,'loss_excluded':false}]}");
     run(0, "history");
     assertThat(out).contains("possible");
+  }
+
+  @Test
+  void degradedNetworkIsNotShownAsHealthy() {
+    String cluster =
+        """
+        {'name':'billing','diagnosis':{'kind':'HEALTHY'},
+         'degradation':{'cause':'Region fra is degraded.','effect':'Commits are slow.','action':'Evacuate fra.'}}
+        """;
+    respond("/status", "200 {'clusters':[" + cluster + "," + cluster + "]}");
+    respond("/readiness", "200 {'items':[]}");
+    respond("/clusters/billing/status", "200 " + cluster);
+    for (String command : List.of("list", "show billing")) {
+      run(0, command);
+      assertThat(out)
+          .contains("network degraded")
+          .doesNotContain("healthy")
+          .containsOnlyOnce("Region fra is degraded. Commits are slow. Evacuate fra.");
+    }
   }
 }

@@ -59,6 +59,7 @@ public final class PermissionTable {
       Set.of(
           "GET /status",
           "GET /trends",
+          "GET /links",
           "GET /observers",
           "GET /events",
           "GET /incidents",
@@ -120,6 +121,7 @@ public final class PermissionTable {
         VIEW_ROLES,
         "GET /status",
         "GET /trends",
+        "GET /links",
         "GET /observers",
         "GET /events",
         "GET /incidents",

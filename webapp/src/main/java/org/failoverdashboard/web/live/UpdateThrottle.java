@@ -180,6 +180,7 @@ final class UpdateThrottle {
       return before.name().equals(after.name())
               && before.tags().equals(after.tags())
               && before.diagnosis().equals(after.diagnosis())
+              && Objects.equals(before.degradation(), after.degradation())
               && before.since().equals(after.since())
               && allNodesMatch(before.nodes(), after.nodes(), ChangeKind::hasSameDetails)
           ? NUMBERS

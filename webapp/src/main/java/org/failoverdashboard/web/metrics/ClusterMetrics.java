@@ -178,6 +178,10 @@ class ClusterMetrics {
                 .map(readiness -> readinessValue(it.view, readiness, predictions::isReady))
                 .orElse(UNKNOWN_VALUE));
     gauges.add(
+        "failover_cluster_network_degraded",
+        "1 while a degraded region, link or node affects the cluster",
+        it -> toGaugeValue(it.view.degradation() != null));
+    gauges.add(
         "failover_cluster_paused",
         "1 while automatic failover is paused",
         it -> toGaugeValue(it.view.paused()));

@@ -51,7 +51,10 @@ public class FleetMetrics {
       gauges.add(
           "failover_incidents_open",
           "Open incidents; a blocked incident needs an operator",
-          _ -> incidentService.running().stream().filter(it -> it.state() == state).count(),
+          _ ->
+              incidentService.running().stream()
+                  .filter(it -> it.state() == state && it.degradation() == null)
+                  .count(),
           new Tag("state", Metrics.label(state)));
     }
     gauges.add(

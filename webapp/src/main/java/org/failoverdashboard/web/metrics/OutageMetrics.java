@@ -7,6 +7,7 @@ import jakarta.inject.Inject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -73,7 +74,7 @@ class OutageMetrics {
    */
   void register(@Observes Startup startup) {
     startedAt = time.now();
-    for (Incident.Kind kind : Incident.Kind.values()) {
+    for (Incident.Kind kind : EnumSet.complementOf(EnumSet.of(Incident.Kind.DEGRADATION))) {
       for (Outcome outcome : Outcome.values()) {
         outageTimers.put(new Case(kind, outcome), outageTimer(kind, outcome));
       }
@@ -83,6 +84,7 @@ class OutageMetrics {
   void onIncidentChanged(@Observes IncidentChanged changed) {
     Incident incident = changed.incident();
     if (incident.merged() != null
+        || incident.degradation() != null
         || incident.phases().isEmpty()
         || incident.phases().getLast().at().isBefore(startedAt)) {
       return;

@@ -17,6 +17,7 @@ import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.net.URI;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
@@ -47,9 +48,13 @@ public class RegionMovesResource {
    * @param reason required
    * @param dryRun only preview the result; default false
    * @param failureDomain include every region of the same failure domain; default false
+   * @param override the checks that every switchover overrides, such as {@code long-pause}
    */
   public record MoveForm(
-      @Nullable String reason, @Nullable Boolean dryRun, @Nullable Boolean failureDomain) {}
+      @Nullable String reason,
+      @Nullable Boolean dryRun,
+      @Nullable Boolean failureDomain,
+      @Nullable List<String> override) {}
 
   /**
    * The request body of a region drill.
@@ -144,7 +149,9 @@ public class RegionMovesResource {
         RegionMove.Kind.EVACUATE,
         code,
         key,
-        form == null ? null : new MoveForm(form.reason(), form.dryRun(), form.failureDomain()),
+        form == null
+            ? null
+            : new MoveForm(form.reason(), form.dryRun(), form.failureDomain(), null),
         true);
   }
 
@@ -157,7 +164,12 @@ public class RegionMovesResource {
     MoveForm moveForm = RequestBodies.require(form, "at least a reason");
     RegionMoveService.Request request =
         new RegionMoveService.Request(
-            kind, code, Boolean.TRUE.equals(moveForm.failureDomain()), moveForm.reason(), drill);
+            kind,
+            code,
+            Boolean.TRUE.equals(moveForm.failureDomain()),
+            moveForm.reason(),
+            drill,
+            Objects.requireNonNullElse(moveForm.override(), List.of()));
     if (Boolean.TRUE.equals(moveForm.dryRun())) {
       return Response.ok(
               RegionMovePreview.of(

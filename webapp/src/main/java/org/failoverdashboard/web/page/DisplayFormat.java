@@ -11,6 +11,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -83,7 +84,7 @@ public class DisplayFormat {
     return switch (incident.kind()) {
       case FAILOVER -> incident.newPrimary() == null ? "Primary unavailable" : "Failover";
       case STALL -> "Write stall";
-      case SWITCHOVER, DRILL -> constant(incident.kind());
+      case SWITCHOVER, DRILL, DEGRADATION -> constant(incident.kind());
     };
   }
 
@@ -108,6 +109,8 @@ public class DisplayFormat {
     }
     return switch (incident.kind()) {
       case SWITCHOVER, DRILL -> constant(incident.kind()) + clusterSuffix + " remains the primary";
+      case DEGRADATION ->
+          "Degradation of " + Objects.requireNonNull(incident.degradation()).location().label();
       case STALL -> "Write stall" + clusterSuffix + " could not complete writes";
       case FAILOVER -> {
         if (incident.state() == Incident.State.RECOVERED) {

@@ -79,6 +79,7 @@ public class SimulatePage {
       case OUTAGE -> "Outage: every connection is refused";
       case SILENCE -> "Unresponsive: connections stay open but get no response";
       case FLAPPING -> "Flapping: an outage that comes and goes every 2 s";
+      case DEGRADATION -> "Degradation: some packets arrive late, as after packet loss";
       case PARTITION -> "Partition: nodes cannot reach each other but are still monitored";
     };
   }

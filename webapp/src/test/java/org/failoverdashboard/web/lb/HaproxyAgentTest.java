@@ -115,7 +115,8 @@ class HaproxyAgentTest {
         it.nodes(),
         it.since(),
         successor,
-        claimant);
+        claimant,
+        null);
   }
 
   private static NodeView promotedNode(NodeState state) {

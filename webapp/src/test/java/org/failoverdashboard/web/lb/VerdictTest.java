@@ -53,6 +53,7 @@ class VerdictTest {
             observed.nodes(),
             observed.since(),
             successor.id(),
+            null,
             null);
 
     assertThat(

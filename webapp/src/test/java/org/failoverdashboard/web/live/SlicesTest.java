@@ -64,6 +64,7 @@ class SlicesTest {
                     List.of(),
                     status.since(),
                     status.nodes(),
+                    null,
                     null))
             .toList(),
         List.of(),

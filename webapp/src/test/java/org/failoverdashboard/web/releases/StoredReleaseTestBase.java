@@ -137,6 +137,8 @@ abstract class StoredReleaseTestBase {
             "preserve_logical_slots",
             "false",
             "wal_retention_bytes",
+            "0",
+            "evacuate_after_ms",
             "0")
         .forEach((setting, earlierBehavior) ->
             assertThat(policy.required(setting).asText())

@@ -64,7 +64,8 @@ class InventoryYamlTest {
                         "region",
                         "continue",
                         true,
-                        1L << 30),
+                        1L << 30,
+                        60_000L),
                     true,
                     List.of("production", "team:payments"),
                     List.of(node("0123")))));

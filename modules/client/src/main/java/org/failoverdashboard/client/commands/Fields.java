@@ -125,12 +125,22 @@ final class Fields {
         .collect(Collectors.joining());
   }
 
-  /** Returns the diagnosis, unless the servers work and clients cannot reach them. */
+  /** Returns the diagnosis, unless the servers work and the routes or the network do not. */
   static String clusterState(JsonNode cluster) {
     String diagnosis = label(cluster, "diagnosis/kind");
-    return diagnosis.matches("healthy|degraded")
-            && cluster.at("/readiness/clients_misrouted").asBoolean()
-        ? "clients misrouted"
+    if (diagnosis.matches("healthy|degraded")
+        && cluster.at("/readiness/clients_misrouted").asBoolean()) {
+      return "clients misrouted";
+    }
+    return diagnosis.matches("healthy|following") && cluster.hasNonNull("degradation")
+        ? "network degraded"
         : diagnosis;
+  }
+
+  static String degradation(JsonNode cluster) {
+    return Stream.of("cause", "effect", "action")
+        .map(part -> text(cluster, "degradation/" + part))
+        .collect(Collectors.joining(" "))
+        .strip();
   }
 }

@@ -53,7 +53,9 @@ final class HistoryCommand extends ViewCommand {
     for (JsonNode incident : view.path("items")) {
       table.add(
           timestamp(incident, "started_at"),
-          text(incident, "cluster"),
+          incident.hasNonNull("degradation")
+              ? "(" + Fields.list(incident.at("/degradation/location"), "regions") + ")"
+              : text(incident, "cluster"),
           Fields.incidentKind(incident),
           Fields.incidentState(incident),
           text(incident, "old_primary"),
@@ -85,7 +87,7 @@ final class HistoryCommand extends ViewCommand {
     if (measuredMs.isNumber()) {
       return duration(earlierMs + measuredMs.asLong());
     }
-    if (start == null) {
+    if (start == null || incident.hasNonNull("degradation")) {
       return "";
     }
     if (!incident.hasNonNull("ended_at")) {

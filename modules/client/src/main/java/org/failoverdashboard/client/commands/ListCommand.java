@@ -105,6 +105,11 @@ final class ListCommand extends ViewCommand {
       output.append(
           formatLines(text(cluster, "name") + ": ", cluster.path("nodes"), LagView::formatSummary));
     }
+    view.path("clusters")
+        .valueStream()
+        .map(Fields::degradation)
+        .distinct()
+        .forEach(it -> output.append(Fields.optionalLine("Warning: ", it)));
     return output + formatLines("Warning: ", view.path("degraded"), part -> text(part, "reason"));
   }
 }

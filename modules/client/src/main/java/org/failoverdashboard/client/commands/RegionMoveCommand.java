@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ClientSession;
 import org.failoverdashboard.client.ExitStatus;
-import org.failoverdashboard.client.JsonTrees;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -20,9 +20,11 @@ abstract class RegionMoveCommand extends PlannedCommand {
       description = "Include all regions of the same failure domain.")
   boolean failureDomain;
 
+  @Mixin SwitchoverOverrides overrides = new SwitchoverOverrides();
+
   @Override
   final ObjectNode request() {
-    return JsonTrees.object().put("failure_domain", failureDomain);
+    return overrides.newRequest().put("failure_domain", failureDomain);
   }
 
   @Override

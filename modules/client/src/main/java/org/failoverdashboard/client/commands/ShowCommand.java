@@ -138,6 +138,9 @@ final class ShowCommand extends ViewCommand {
                 + text(view, "term")
                 + (view.path("paused").asBoolean() ? ", paused)" : ")"));
     summary.add("State:", Fields.clusterState(view) + ": " + text(view, "diagnosis/evidence"));
+    if (view.hasNonNull("degradation")) {
+      summary.add("Network:", Fields.degradation(view));
+    }
     summary.add(
         "Failover:",
         view.hasNonNull("verdict")

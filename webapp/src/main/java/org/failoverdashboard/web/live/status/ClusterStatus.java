@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param tags sorted
  * @param since when the diagnosis last changed
  * @param readiness null before the first check and for past states
+ * @param degradation null unless a network fault affects the cluster, and for past states
  */
 public record ClusterStatus(
     String id,
@@ -31,7 +33,8 @@ public record ClusterStatus(
     List<String> tags,
     Instant since,
     List<NodeStatus> nodes,
-    @Nullable Ready readiness) {
+    @Nullable Ready readiness,
+    @Nullable Degradation degradation) {
 
   /**
    * What the observations mean.
@@ -96,7 +99,8 @@ public record ClusterStatus(
         view.tags(),
         view.since(),
         view.nodes().stream().map(NodeStatus::from).toList(),
-        readiness == null ? null : readiness.withDiagnosis(view.diagnosis().kind()));
+        readiness == null ? null : readiness.withDiagnosis(view.diagnosis().kind()),
+        view.degradation());
   }
 
   private static @Nullable String primaryName(ClusterView view) {

@@ -61,6 +61,8 @@ public class DashboardStateService {
 
   /** Hides open incidents of deleted clusters, which are closed only minutes later. */
   private boolean canEnd(Incident incident) {
-    return incident.endedAt() != null || inventory.cluster(incident.cluster()).isPresent();
+    return incident.endedAt() != null
+        || incident.degradation() != null
+        || inventory.cluster(incident.cluster()).isPresent();
   }
 }

@@ -82,6 +82,7 @@ public class PastDashboardStateService {
         cluster.tags(),
         cluster.since(),
         cluster.nodes().stream().map(PastDashboardStateService::toNodeStatus).toList(),
+        null,
         null);
   }
 
