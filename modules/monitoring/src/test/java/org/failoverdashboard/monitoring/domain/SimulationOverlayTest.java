@@ -60,7 +60,11 @@ class SimulationOverlayTest {
   void keepsObservedDiagnosisPrimaryAndTerm(SimulatedFault fault) {
     ClusterView overlaidView = applyOverlay(fault, new Place("orders", "n1", null, false));
 
-    assertThat(overlaidView.with(orders.nodes())).isEqualTo(orders);
+    assertThat(overlaidView)
+        .usingRecursiveComparison()
+        .ignoringFields("nodes", "degradation")
+        .isEqualTo(orders);
+    assertThat(overlaidView.degradation() != null).isEqualTo(fault == SimulatedFault.DEGRADATION);
     assertThat(nodeAt(overlaidView, 1).simulated()).isEqualTo(fault);
   }
 
