@@ -134,8 +134,14 @@ final class MetricsIT {
   @Test
   void documentedAndExportedMetricsMatch() throws IOException {
     system.ensureIncident();
+    system.await(
+        "the first link measurement",
+        () ->
+            scrapeSamples().stream()
+                .filter(it -> "failover_link_degraded".equals(it.get("")))
+                .findAny());
     Set<String> documented = new TreeSet<>();
-    Pattern.compile("`(failover_[a-z_]+)")
+    Pattern.compile("`(failover_[a-z0-9_]+)")
         .matcher(Files.readString(DOCS.resolve("reference/metrics-and-events.md")))
         .results()
         .map((MatchResult match) -> match.group(1))
