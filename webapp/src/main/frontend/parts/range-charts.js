@@ -15,7 +15,7 @@ import { fitWidth, legendText, plotOptions } from "./plot.js";
 const POINTS = 400;
 /** More lines than this are hard to distinguish. */
 const MOST_LINES = 8;
-/** Refresh interval for relative ranges. */
+/** Refresh interval for relative ranges, and while a standby lags. */
 const AGAIN_MS = 15_000;
 /** Refresh interval for annotations while the live charts are shown. */
 const LIVE_AGAIN_MS = 60_000;
@@ -208,7 +208,7 @@ export class RangeCharts {
       }
     }
     this.#draw();
-    if (!this.#range || this.#range.name) this.#timer = setTimeout(() => this.#again(), this.#range ? AGAIN_MS : LIVE_AGAIN_MS);
+    if (!this.#range || this.#range.name) this.#timer = setTimeout(() => this.#again(), this.#range || this.#anyLagging ? AGAIN_MS : LIVE_AGAIN_MS);
   }
 
   /** Postpones the refresh while the page is hidden or frozen. */
