@@ -67,12 +67,9 @@ final class LatencyWindow {
       Baseline current = new Baseline(percentile(sorted, 50), percentile(sorted, 95));
       baseline = baseline == null ? current : baseline.after(current);
     }
-    double limit = baseline == null ? Double.MAX_VALUE : baseline.slowAboveMs();
-    counts.addFirst(
-        new SampleCounts(
-            newest.length,
-            (int) Arrays.stream(newest).filter(ms -> ms > limit).count(),
-            pendingFailures));
+    long slow =
+        baseline == null ? 0 : baseline.countSlow(Arrays.stream(newest).sorted().boxed().toList());
+    counts.addFirst(new SampleCounts(newest.length, (int) slow, pendingFailures));
     counts.removeLast();
     pendingFailures = 0;
     return new Snapshot(List.copyOf(counts), sorted, baseline);

@@ -115,6 +115,17 @@ class FaultLocatorTest {
   }
 
   @Test
+  void schedulingDelaysOnBusyHostsAreNotReported() {
+    assertThat(network.run(600, (_, _) -> 30 * network.random.nextExponential())).isEmpty();
+  }
+
+  @Test
+  void constantDelayBelowARetransmissionIsReported() {
+    assertThat(network.run(40, (from, to) -> crosses("r3", from, to) ? 120 : 0))
+        .containsExactly("region r3");
+  }
+
+  @Test
   void burstOfLossIsNotReported() {
     network.run(3, Fault.NONE);
     assertThat(network.run(10, network.loss("r3", 0.35))).isEmpty();
