@@ -2,19 +2,41 @@ package org.failoverdashboard.embedded;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Map;
 import org.failoverdashboard.common.postgres.Sql;
 
 /**
  * Creates the embedded control database with its owner role and runtime role. Neither role has the
  * superuser's password.
  */
-record ControlDatabaseRoles(PostgresServer server, InstallationSecrets secrets) {
-  static final String DATABASE = "failover";
+public record ControlDatabaseRoles(PostgresServer server, InstallationSecrets secrets) {
+  public static final String DATABASE = "failover";
   static final String OWNER_ROLE = "failover_owner";
   static final String RUNTIME_ROLE = "failover";
 
+  /** Returns the settings for an instance that reaches this database at a loopback port. */
+  public static Map<String, String> variables(int port, InstallationSecrets secrets) {
+    return Map.of(
+        "FAILOVER_DB_HOST",
+        "127.0.0.1",
+        "FAILOVER_DB_PORT",
+        Integer.toString(port),
+        "FAILOVER_DB_ADDRESS_CHECK_SECONDS",
+        "0",
+        "FAILOVER_DB_NAME",
+        DATABASE,
+        "FAILOVER_DB_USER",
+        RUNTIME_ROLE,
+        "FAILOVER_DB_PASSWORD",
+        secrets.passwordOf(RUNTIME_ROLE),
+        "FAILOVER_DB_OWNER_USER",
+        OWNER_ROLE,
+        "FAILOVER_DB_OWNER_PASSWORD",
+        secrets.passwordOf(OWNER_ROLE));
+  }
+
   /** Makes what is missing; what an earlier version made with one role gets its owner. */
-  void prepare() {
+  public void prepare() {
     try {
       try (Connection connection = server.connect("postgres")) {
         ensureRole(connection, OWNER_ROLE);

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ public final class DashboardServer implements AutoCloseable {
   private final LibertyServer liberty;
   private final @Nullable PostgresServer database;
   private final @Nullable RedisServer redis;
+  private final ServerRestarter restarter = new ServerRestarter();
 
   private DashboardServer(
       DashboardServerSettings settings, InstallationSecrets secrets, Time time) {
@@ -120,6 +122,16 @@ public final class DashboardServer implements AutoCloseable {
     return ready;
   }
 
+  /** From now on, starts the embedded PostgreSQL and Redis again whenever they exit. */
+  public void restartServersOnExit(Consumer<String> log) {
+    if (database != null) {
+      restarter.watch("PostgreSQL", database::isRunning, database::start, log);
+    }
+    if (redis != null) {
+      restarter.watch("Redis", redis::isRunning, redis::start, log);
+    }
+  }
+
   public URI uri() {
     return liberty.uri();
   }
@@ -139,6 +151,11 @@ public final class DashboardServer implements AutoCloseable {
     return metricsPassword;
   }
 
+  /** The generated key with which this server was started. */
+  public String secretKey() {
+    return secrets.secretKey();
+  }
+
   public LibertyServer liberty() {
     return liberty;
   }
@@ -156,6 +173,7 @@ public final class DashboardServer implements AutoCloseable {
   /** Stops everything in order, so that all data is on the disk. */
   @Override
   public void close() {
+    restarter.close();
     liberty.stop();
     if (redis != null) {
       redis.stop();
@@ -167,6 +185,7 @@ public final class DashboardServer implements AutoCloseable {
 
   /** Ends everything at once. */
   public void kill() {
+    restarter.close();
     liberty.kill();
     if (redis != null) {
       redis.close();
@@ -202,16 +221,7 @@ public final class DashboardServer implements AutoCloseable {
     environment.put("FAILOVER_OBSERVER", database != null ? "here" : Platform.hostName());
     environment.put("FAILOVER_HISTORY_JOURNAL", settings.directory().resolve("journal").toString());
     if (database != null) {
-      environment.put("FAILOVER_DB_HOST", "127.0.0.1");
-      environment.put("FAILOVER_DB_PORT", Integer.toString(database.port()));
-      environment.put("FAILOVER_DB_ADDRESS_CHECK_SECONDS", "0");
-      environment.put("FAILOVER_DB_NAME", ControlDatabaseRoles.DATABASE);
-      environment.put("FAILOVER_DB_USER", ControlDatabaseRoles.RUNTIME_ROLE);
-      environment.put(
-          "FAILOVER_DB_PASSWORD", secrets.passwordOf(ControlDatabaseRoles.RUNTIME_ROLE));
-      environment.put("FAILOVER_DB_OWNER_USER", ControlDatabaseRoles.OWNER_ROLE);
-      environment.put(
-          "FAILOVER_DB_OWNER_PASSWORD", secrets.passwordOf(ControlDatabaseRoles.OWNER_ROLE));
+      environment.putAll(ControlDatabaseRoles.variables(database.port(), secrets));
     }
     if (redis != null) {
       environment.put("FAILOVER_REDIS_URL", redis.url());

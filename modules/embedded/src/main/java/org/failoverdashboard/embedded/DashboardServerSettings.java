@@ -1,6 +1,7 @@
 package org.failoverdashboard.embedded;
 
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -34,7 +35,15 @@ public record DashboardServerSettings(
         repository, directory, ports.next(), ports.next(), environment, false);
   }
 
-  boolean usesEmbeddedDatabase() {
+  /** Returns a copy in which these variables replace those of the same name. */
+  public DashboardServerSettings with(Map<String, String> variables) {
+    Map<String, String> merged = new HashMap<>(environment);
+    merged.putAll(variables);
+    return new DashboardServerSettings(
+        repository, directory, httpPort, httpsPort, merged, keepData);
+  }
+
+  public boolean usesEmbeddedDatabase() {
     return setting("FAILOVER_DB_HOST").isEmpty();
   }
 

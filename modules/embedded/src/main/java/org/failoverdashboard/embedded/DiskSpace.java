@@ -3,6 +3,7 @@ package org.failoverdashboard.embedded;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 
 /**
@@ -11,6 +12,9 @@ import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
  */
 public final class DiskSpace {
   private static final long MEGABYTE = 1L << 20;
+
+  /** The size of a new database with its first WAL. */
+  private static final long EMPTY_DATABASE_MEGABYTES = 250;
 
   private DiskSpace() {}
 
@@ -29,6 +33,15 @@ public final class DiskSpace {
           Reason.DISK_FULL,
           "%s needs about %d MB, but the disk that holds %s has %d MB left. Free some space, or use a directory on another disk."
               .formatted(purpose, megabytes, directory, availableMegabytes));
+    }
+  }
+
+  /** Requires space for a backup of a PostgreSQL data directory, the restored copy, and its WAL. */
+  public static void requireForCopy(Path dataDirectory, String purpose) throws IOException {
+    try (Stream<Path> files =
+        Files.exists(dataDirectory) ? Files.walk(dataDirectory) : Stream.empty()) {
+      long bytes = files.mapToLong(file -> file.toFile().length()).sum();
+      require(dataDirectory, 3 * bytes / MEGABYTE + EMPTY_DATABASE_MEGABYTES, purpose);
     }
   }
 

@@ -2,8 +2,10 @@ package org.failoverdashboard.embedded;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
@@ -18,6 +20,27 @@ public final class FileOperations {
   static void recreatePrivate(Path file) throws IOException {
     Files.deleteIfExists(file);
     Files.createFile(file, OWNER_ONLY);
+  }
+
+  /** Replaces a private file so that a power failure leaves either the old or the new content. */
+  public static void writeDurably(Path file, String content) throws IOException {
+    Path temporary = file.resolveSibling(file.getFileName() + ".new");
+    recreatePrivate(temporary);
+    Files.writeString(temporary, content);
+    moveDurably(temporary, file);
+  }
+
+  /** Renames a file or directory within its directory, and flushes both. */
+  public static void moveDurably(Path source, Path target) throws IOException {
+    flush(source);
+    Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
+    flush(target.toAbsolutePath().resolveSibling("."));
+  }
+
+  private static void flush(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path)) {
+      channel.force(true);
+    }
   }
 
   /** Deletes a directory with its contents, if it exists. */

@@ -2,14 +2,11 @@ package org.failoverdashboard.embedded;
 
 import java.io.IOException;
 import java.io.Reader;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.io.Writer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -81,7 +78,7 @@ public record InstallationSecrets(
   }
 
   /** Loads the secrets and discards an expired previous key. */
-  static InstallationSecrets loadForStartup(Path directory, Instant now) {
+  public static InstallationSecrets loadForStartup(Path directory, Instant now) {
     InstallationSecrets storedSecrets = in(directory);
     Instant replacedAt = storedSecrets.replacedAt();
     return replacedAt != null && now.isAfter(replacedAt.plus(PREVIOUS_KEY_RETENTION))
@@ -110,23 +107,20 @@ public record InstallationSecrets(
     return Files.exists(directory.resolve(FILE_NAME));
   }
 
-  /** There is one whole file at any moment. */
   private InstallationSecrets withKeys(
       String key, @Nullable String previous, @Nullable Instant replacedAt, Path directory) {
     InstallationSecrets updatedSecrets =
         new InstallationSecrets(
             adminPassword, key, previous, replacedAt, controlPassword, redisPassword);
+    updatedSecrets.saveIn(directory);
+    return updatedSecrets;
+  }
+
+  /** Replaces the secrets of a data directory. */
+  public void saveIn(Path directory) {
     Path file = directory.resolve(FILE_NAME);
-    Path tempFile = directory.resolve(FILE_NAME + ".new");
     try {
-      Files.deleteIfExists(tempFile);
-      updatedSecrets.writeSecrets(tempFile);
-      try (FileChannel channel = FileChannel.open(tempFile, StandardOpenOption.WRITE)) {
-        channel.force(true);
-      }
-      Files.move(
-          tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      return updatedSecrets;
+      writeSecrets(file);
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot read or write the secrets file " + file, e);
     }
@@ -208,10 +202,9 @@ public record InstallationSecrets(
     }
     properties.setProperty("control.password", controlPassword);
     properties.setProperty("redis.password", redisPassword);
-    Files.createFile(file, FileOperations.OWNER_ONLY);
-    try (Writer writer = Files.newBufferedWriter(file)) {
-      properties.store(writer, null);
-    }
+    StringWriter text = new StringWriter();
+    properties.store(text, null);
+    FileOperations.writeDurably(file, text.toString());
   }
 
   @Override

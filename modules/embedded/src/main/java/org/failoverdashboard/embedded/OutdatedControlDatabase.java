@@ -20,10 +20,6 @@ public final class OutdatedControlDatabase {
   private static final String NEXT_DIRECTORY_NAME = "control.next";
   private static final String VERIFIED_FILE = "control.proved";
   private static final String BACKUP_FILE = "upgrade.backup";
-  private static final long MEGABYTE = 1L << 20;
-
-  /** What a new one takes while it is empty. */
-  private static final long EMPTY_DATABASE_MEGABYTES = 250;
 
   private final DashboardServerSettings settings;
   private final Path dataDirectory;
@@ -80,11 +76,7 @@ public final class OutdatedControlDatabase {
   public ControlDatabaseHandle open(Time time) throws IOException {
     refuseSecondCopy();
     BinaryCache.deleteTree(dataDirectory.resolveSibling(NEXT_DIRECTORY_NAME));
-    // The backup, what is made of it, and the WAL of that.
-    DiskSpace.require(
-        dataDirectory,
-        3 * sizeInBytes() / MEGABYTE + EMPTY_DATABASE_MEGABYTES,
-        "Upgrading the control database");
+    DiskSpace.requireForCopy(dataDirectory, "Upgrading the control database");
     InstallationSecrets.requireForExistingDatabase(settings);
     InstallationSecrets secrets = InstallationSecrets.in(settings.directory());
     PostgresSettings currentSettings = DashboardServer.database(settings, secrets, time).settings();
@@ -169,12 +161,6 @@ public final class OutdatedControlDatabase {
       throw new EmbeddedServerException(
           "%s remains from an earlier upgrade and will not be overwritten. Move it, or delete it if it is no longer needed."
               .formatted(copyDirectory));
-    }
-  }
-
-  private long sizeInBytes() throws IOException {
-    try (Stream<Path> files = Files.walk(dataDirectory)) {
-      return files.mapToLong(file -> file.toFile().length()).sum();
     }
   }
 }

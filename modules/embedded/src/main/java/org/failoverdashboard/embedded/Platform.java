@@ -15,7 +15,7 @@ public final class Platform {
   private Platform() {}
 
   /** The user id of this JVM; 0 is root. */
-  static int uid() {
+  public static int uid() {
     return UID;
   }
 

@@ -134,6 +134,15 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
+  /**
+   * Makes the stopped server start as a standby without a primary, and discards what ALTER SYSTEM
+   * set.
+   */
+  public void markDetached() throws IOException {
+    directory.write("postgresql.auto.conf", "");
+    directory.write("standby.signal", "");
+  }
+
   /** Stops it and waits until it ended; does nothing when it does not run. */
   public void stop(StopMode mode) {
     ChildProcess postmaster = process;
@@ -149,8 +158,21 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
+  /**
+   * Requests a fast shutdown, which sends all WAL to the standbys, and kills the server if that
+   * takes too long.
+   */
+  public void stopOrKill(Duration timeout) {
+    runningPostmaster()
+        .ifPresent(postmaster -> {
+          postmaster.signal(StopMode.FAST.signal);
+          postmaster.awaitExit(timeout);
+        });
+    killHost();
+  }
+
   /** Returns when all files of the stopped server are on the disk, what initdb made among them. */
-  void sync() {
+  public void sync() {
     new Initdb(settings).sync();
   }
 

@@ -85,6 +85,10 @@ public final class RedisServer implements AutoCloseable {
     start();
   }
 
+  public boolean isRunning() {
+    return pid().isPresent();
+  }
+
   /** Its process id, while it runs. */
   public Optional<Long> pid() {
     ChildProcess child = process;

@@ -61,6 +61,10 @@ public enum Setting {
   DB_REGION(TEXT, "<detected>", "Region code of a control database that cannot move"),
   DB_TLS(SSL_MODE, "prefer", "TLS mode"),
   DB_CA_FILE(FILE, "", "Trusted CAs"),
+  GROUP_POSTGRES(
+      TEXT,
+      "<the installed package>",
+      "PostgreSQL installation of a group member; the directory above `bin`"),
   REPLICA_HOST(TEXT, "", "Host of a read replica"),
   REPLICA_PORT(PORT, "5432", "Port of the replica"),
   REPLICA_USER(TEXT, "<the runtime user>", "User on the replica"),
@@ -185,6 +189,7 @@ public enum Setting {
   LAB_CONTROL(TEXT, "", "Control address of the lab"),
 
   UNREAD_SETTINGS(TEXT, "", "The launcher's warnings about ignored settings, one per line"),
+  GROUP_STATUS(TEXT, "", "File in which the launcher describes the group"),
   JWKS_HOST(TEXT, "127.0.0.1", "Address at which Liberty loads the token keys", "jwks.host"),
   OUTPUT_DIRECTORY(TEXT, "", "Liberty's output directory", "server.output.dir");
 
