@@ -19,6 +19,7 @@
     <module>modules/embedded</module>
     <module>modules/lab</module>
     <module>modules/testing/fixtures</module>
+    <module>modules/group</module>
     <module>modules/monitoring</module>
     <module>modules/failover-core</module>
     <module>modules/failover</module>
@@ -48,6 +49,7 @@
     <liberty.jwt.version>1.1.105</liberty.jwt.version>
     <postgresql.driver.version>42.7.14</postgresql.driver.version>
     <redisson.version>4.8.0</redisson.version>
+    <ratis.version>3.3.0</ratis.version>
     <netty.version>4.2.22.Final</netty.version>
     <slf4j.version>2.0.17</slf4j.version>
     <primefaces.version>15.0.13</primefaces.version>
@@ -162,6 +164,11 @@
       <dependency>
         <groupId>org.failoverdashboard</groupId>
         <artifactId>lab</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.failoverdashboard</groupId>
+        <artifactId>group</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

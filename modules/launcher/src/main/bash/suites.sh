@@ -4,7 +4,7 @@
 
 # In the order of the CI rotation.
 SUITES="storage monitoring operations access identity pages forms alerts failover leader switchover routing rejoin
-  host-safety setup regions instances control-plane managers large-fleets"
+  host-safety setup regions instances control-plane group managers large-fleets"
 # These build releases or need programs that the distributions lack, so --all leaves them out.
 RELEASE_SUITES="upgrade packages kubernetes"
 
@@ -126,6 +126,7 @@ install_prerequisites() {
       need_browser
       need "$purpose" prometheus-alertmanager
       ;;
+    group) need_postgres "$purpose" ;;
     managers)
       need_postgres "$purpose"
       version=$(printf '%s\n' /usr/lib/postgresql/*/bin/postgres | cut -d / -f 5 | sort -n | tail -n 1)

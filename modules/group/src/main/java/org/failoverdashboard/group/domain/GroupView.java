@@ -1,0 +1,96 @@
+package org.failoverdashboard.group.domain;
+
+import java.util.List;
+import java.util.Map;
+import org.failoverdashboard.group.domain.DatabaseStatus.Role;
+
+/**
+ * What one member knows.
+ *
+ * @param heartbeats of the responsive members, including this one, by id
+ */
+public record GroupView(GroupState state, Map<String, Heartbeat> heartbeats) {
+  public boolean has(String member, Role role) {
+    Heartbeat heartbeat = heartbeats.get(member);
+    return heartbeat != null && heartbeat.database().is(role, state.epoch());
+  }
+
+  public boolean hasWritablePrimary() {
+    return has(state.epoch().primary(), Role.PRIMARY)
+        && Epoch.isMajority(streamingMembers(), state.epoch().voters());
+  }
+
+  /** Whether there is a primary with two streaming standbys. */
+  public boolean allStream() {
+    return streamingMembers().size() == GroupState.SIZE;
+  }
+
+  /** Whether every member knows that all members vote in Raft. */
+  public boolean allVoteInRaft() {
+    return heartbeats.values().stream()
+        .allMatch(it -> it.raftVoters().containsAll(state.memberIds()));
+  }
+
+  /** Ratis would take a new member at a removed voter's address for that voter. */
+  public boolean canAdmit() {
+    return state.epoch().voters().stream()
+        .filter(state.memberIds()::contains)
+        .map(heartbeats::get)
+        .allMatch(it -> it != null && state.memberIds().containsAll(it.raftVoters()));
+  }
+
+  /** Whether any two members could continue without the third. */
+  public boolean toleratesLoss() {
+    return allStream() && allVoteInRaft() && state.epoch().formerVoters().equals(state.memberIds());
+  }
+
+  public boolean allKnowState() {
+    return heartbeats.keySet().containsAll(state.memberIds())
+        && heartbeats.values().stream().allMatch(it -> it.revision() >= state.revision());
+  }
+
+  /** The member stays a voter, as if it were down, until another replaces it. */
+  public GroupState remove(String name) {
+    Member member = named(name);
+    if (heartbeats.containsKey(member.id())) {
+      throw new GroupException(
+          "%s is running. Stop Failover Dashboard there, then remove it.".formatted(name));
+    }
+    if (!hasWritablePrimary() || state.epoch().phase() != Epoch.Phase.CONFIRMED) {
+      throw new GroupException(
+          "The group cannot commit without %s, so it was not removed. See ./failover group status."
+              .formatted(name));
+    }
+    return state.with(state.members().stream().filter(it -> !it.equals(member)).toList(), null);
+  }
+
+  public GroupState switchOver(String name) {
+    String target = named(name).id();
+    if (!has(target, Role.STANDBY)
+        || !state.epoch().voters().contains(target)
+        || state.epoch().phase() != Epoch.Phase.CONFIRMED) {
+      throw new GroupException(
+          "%s is not a synchronous standby, so the control primary was not moved. See ./failover group status."
+              .formatted(name));
+    }
+    return state.switchingTo(target);
+  }
+
+  public Member named(String name) {
+    return state.members().stream()
+        .filter(it -> it.name().equals(name))
+        .findFirst()
+        .orElseThrow(() ->
+            new GroupException(
+                "No member is named %s. The members are: %s."
+                    .formatted(
+                        name,
+                        String.join(", ", state.members().stream().map(Member::name).toList()))));
+  }
+
+  private List<String> streamingMembers() {
+    return state.memberIds().stream()
+        .filter(it -> has(it, Role.PRIMARY) || has(it, Role.STANDBY))
+        .toList();
+  }
+}

@@ -1,0 +1,42 @@
+package org.failoverdashboard.group.domain;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a member sends to the others several times a second.
+ *
+ * @param revision of the group state that it has stored
+ * @param suspectedEpoch the epoch whose primary it considers failed; otherwise 0
+ * @param placement only from the primary
+ */
+public record Heartbeat(
+    long revision,
+    DatabaseStatus database,
+    long suspectedEpoch,
+    boolean raftLeader,
+    List<String> raftVoters,
+    List<String> keys,
+    Installation installation,
+    @Nullable Placement placement) {
+  /**
+   * @param digests by setting, for those that must be equal on all members
+   */
+  public record Installation(String version, Map<String, String> digests) {}
+
+  /**
+   * @param primaries the number of monitored primaries in each region
+   * @param avoidedRegions evacuated or degraded
+   * @param busy whether a failover or an operation is running
+   */
+  public record Placement(
+      Map<String, Integer> primaries, Set<String> avoidedRegions, boolean busy) {
+    int cost(Member member) {
+      return avoidedRegions.contains(member.region())
+          ? Integer.MAX_VALUE
+          : primaries.getOrDefault(member.region(), 0);
+    }
+  }
+}
