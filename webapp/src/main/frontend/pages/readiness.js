@@ -2,9 +2,11 @@
 
 import { start } from "../frame/frame.js";
 import { place } from "../lib/dom.js";
+import { members } from "../parts/group.js";
 import { fleet } from "../parts/readiness.js";
 import { losses, WhatIf } from "../parts/what-if.js";
 
 start({ draw() {} });
 new WhatIf("/readiness", place("readiness"), fleet);
 new WhatIf("/readiness/regions", place("regions"), losses);
+new WhatIf("/group", place("group"), members);

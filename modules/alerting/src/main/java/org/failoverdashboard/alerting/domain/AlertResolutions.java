@@ -41,6 +41,7 @@ public final class AlertResolutions {
       case "protection-lost" -> "The cluster is managed here again, or the change was accepted";
       case "archive-gap" -> "The archive gap is closed or dismissed";
       case "paused" -> "Automatic failover is no longer paused";
+      case "group-at-risk" -> "The group survives the loss of any one member";
       case "redis-away" -> "Redis is available";
       case "history-not-written" -> "History is being written again";
       case "not-told" -> "Delivery to " + alert.subject() + " is no longer failing";

@@ -40,6 +40,27 @@ final class InstanceAlerts {
                               "Failover Dashboard instance %s is unresponsive"
                                   .formatted(instance.name())))),
           new AlertRule(
+              "group-at-risk",
+              WARNING,
+              ONE_MINUTE,
+              "a group cannot survive the loss of another member, or its members share a region or differ in their settings",
+              "the group is protected and has no warnings",
+              "Automatic failover may stop with the next fault. Run failover group status on a member. Start, replace or correct the member that it names.",
+              facts ->
+                  facts
+                      .network()
+                      .group()
+                      .filter(group -> !group.tolerant() || !group.warnings().isEmpty())
+                      .stream()
+                      .map(group ->
+                          AlertMatch.withoutCluster(
+                              "fleet",
+                              null,
+                              "Failover Dashboard is at risk. "
+                                  + (group.tolerant()
+                                      ? String.join(" ", group.warnings())
+                                      : group.summary())))),
+          new AlertRule(
               "instance-stalled",
               WARNING,
               NO_DELAY,

@@ -3,10 +3,12 @@ package org.failoverdashboard.alerting.domain;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.GroupStatus;
 import org.failoverdashboard.failover.api.RecordedDegradation;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -20,10 +22,15 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
  *
  * @param peerViews the other instances' views of the clusters
  * @param incidents the running incidents of the degradations
+ * @param group empty unless the instances form a group
  */
 public record NetworkFacts(
-    List<RecordedDegradation> degradations, List<PeerView> peerViews, List<Incident> incidents) {
-  public static final NetworkFacts NONE = new NetworkFacts(List.of(), List.of(), List.of());
+    List<RecordedDegradation> degradations,
+    List<PeerView> peerViews,
+    List<Incident> incidents,
+    Optional<GroupStatus> group) {
+  public static final NetworkFacts NONE =
+      new NetworkFacts(List.of(), List.of(), List.of(), Optional.empty());
 
   /** An instance renews its views every five seconds. */
   private static final Duration MAX_VIEW_AGE = Duration.ofSeconds(7);

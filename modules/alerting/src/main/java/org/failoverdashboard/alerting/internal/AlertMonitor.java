@@ -42,6 +42,7 @@ import org.failoverdashboard.monitoring.api.links.LinkHealth;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.ReturnedPrimaries;
+import org.failoverdashboard.monitoring.api.sharing.GroupMonitor;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
@@ -80,6 +81,7 @@ public class AlertMonitor {
   private LinkHealth links;
   private DegradationService degradations;
   private PeerViews peerViews;
+  private GroupMonitor group;
   private Time time;
   private Map<NodeId, LatencyBaseline> baselines = Map.of();
   private @Nullable Instant baselineHour;
@@ -114,6 +116,7 @@ public class AlertMonitor {
       LinkHealth links,
       DegradationService degradations,
       PeerViews peerViews,
+      GroupMonitor group,
       Time time) {
     this.live = live;
     this.monitoring = monitoring;
@@ -134,6 +137,7 @@ public class AlertMonitor {
     this.links = links;
     this.degradations = degradations;
     this.peerViews = peerViews;
+    this.group = group;
     this.time = time;
   }
 
@@ -225,7 +229,8 @@ public class AlertMonitor {
             peerViews.all(),
             incidents.stream()
                 .filter(it -> it.degradation() != null && it.endedAt() == null)
-                .toList()));
+                .toList(),
+            group.status()));
   }
 
   private boolean isFencingOnTime(ClusterView view) {

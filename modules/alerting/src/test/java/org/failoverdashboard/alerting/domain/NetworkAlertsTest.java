@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.GroupStatus;
 import org.failoverdashboard.failover.api.RecordedDegradation;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.monitoring.api.links.Degradation;
@@ -30,7 +32,8 @@ class NetworkAlertsTest {
                 new RecordedDegradation(
                     new UUID(0, 1), degradation, List.of("mail", "orders"), Duration.ZERO)),
             List.of(),
-            List.of());
+            List.of(),
+            Optional.empty());
 
     assertThat(keys(NetworkFacts.NONE, "c", Fleets.view("mail")))
         .containsExactly("mail/slow-commits");
@@ -61,6 +64,22 @@ class NetworkAlertsTest {
     assertThat(keys(peerView(views[0], 1, unusable), "c", views)).contains(lost);
   }
 
+  @Test
+  void groupIsAtRiskWithoutProtectionOrWithAWarning() {
+    assertThat(keys(group(true), "c")).isEmpty();
+    assertThat(keys(group(false), "c")).containsExactly("fleet/group-at-risk");
+    assertThat(keys(group(true, "A setting differs."), "c")).containsExactly("fleet/group-at-risk");
+  }
+
+  private static NetworkFacts group(boolean tolerant, String... warnings) {
+    return new NetworkFacts(
+        List.of(),
+        List.of(),
+        List.of(),
+        Optional.of(
+            new GroupStatus(Fleets.START_TIME, tolerant, "", List.of(warnings), 1, 15, List.of())));
+  }
+
   private static NetworkFacts peerView(
       ClusterView view, int ageSeconds, PeerView.Unusable... unusable) {
     return new NetworkFacts(
@@ -75,7 +94,8 @@ class NetworkAlertsTest {
                 "",
                 List.of(unusable),
                 Duration.ofSeconds(ageSeconds))),
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   private static List<String> keys(NetworkFacts network, String peerRegion, ClusterView... views) {

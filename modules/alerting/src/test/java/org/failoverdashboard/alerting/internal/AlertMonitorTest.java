@@ -79,6 +79,7 @@ class AlertMonitorTest {
             stub(LinkHealth.class, () -> Optional.of(commitTime)),
             List::of,
             List::of,
+            Optional::empty,
             time);
 
     for (int hour = 0; hour < 2; hour++) {

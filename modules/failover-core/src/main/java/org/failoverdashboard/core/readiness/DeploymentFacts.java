@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.core.archive.ArchiveGap;
+import org.failoverdashboard.monitoring.api.sharing.PeerView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param betterControlRegion a region with an instance and fewer primaries; null if there is none
  * @param clientProblems the faults of the cluster's poolers and DNS names
  * @param safeguards those that the cluster is expected to have
+ * @param peerViews the other instances' views in which a probe fails
  */
 public record DeploymentFacts(
     boolean rejoins,
@@ -26,7 +28,8 @@ public record DeploymentFacts(
     List<ClientProblem> clientProblems,
     List<HostCheck> hostChecks,
     List<ArchiveGap> archiveGaps,
-    Set<Safeguard> safeguards) {
+    Set<Safeguard> safeguards,
+    List<PeerView> peerViews) {
   /** Creates the facts that all clusters share. */
   public DeploymentFacts(
       boolean rejoins,
@@ -43,7 +46,8 @@ public record DeploymentFacts(
         List.of(),
         List.of(),
         List.of(),
-        Set.of());
+        Set.of(),
+        List.of());
   }
 
   public DeploymentFacts withClientProblems(List<ClientProblem> problems) {
@@ -56,7 +60,8 @@ public record DeploymentFacts(
         problems,
         hostChecks,
         archiveGaps,
-        safeguards);
+        safeguards,
+        peerViews);
   }
 
   /** Host access replaces the configured rejoin command. */
@@ -70,7 +75,8 @@ public record DeploymentFacts(
         clientProblems,
         hosts.checks(),
         archiveGaps,
-        safeguards);
+        safeguards,
+        peerViews);
   }
 
   public DeploymentFacts withArchiveGaps(List<ArchiveGap> gaps) {
@@ -83,7 +89,8 @@ public record DeploymentFacts(
         clientProblems,
         hostChecks,
         gaps,
-        safeguards);
+        safeguards,
+        peerViews);
   }
 
   public DeploymentFacts withSafeguards(Set<Safeguard> expected) {
@@ -96,6 +103,21 @@ public record DeploymentFacts(
         clientProblems,
         hostChecks,
         archiveGaps,
-        expected);
+        expected,
+        peerViews);
+  }
+
+  public DeploymentFacts withPeerViews(List<PeerView> views) {
+    return new DeploymentFacts(
+        rejoins,
+        rejoinsByName,
+        stopsPrimary,
+        controlRegion,
+        betterControlRegion,
+        clientProblems,
+        hostChecks,
+        archiveGaps,
+        safeguards,
+        views);
   }
 }

@@ -40,11 +40,18 @@ final class ProtectionChecks {
                       .map(region ->
                           Hit.clusterWide(region, suggestControlRegion(context.equipment()))),
               "If region {name} fails, this cluster's failover waits until the control database has a new primary."
-                  + " That adds about 25 s in the three-region deployment. If the control database has no standby"
+                  + " That adds a few seconds in a group, and about 25 s with Patroni. If the control database has no standby"
                   + " elsewhere, no automatic failover can start.{value}",
               "Run the control database's primary in a region with fewer primaries, and give it two synchronous"
                   + " standbys elsewhere; see docs/concepts/high-availability.md. Without them, promote a standby"
                   + " manually if the region fails. Clients are routed to it."),
+          new ReadinessCheck(
+              "instance-not-admitted",
+              WORTH_KNOWING,
+              "another instance cannot log in to a server that responds to this one",
+              ProtectionChecks::findUnadmittedInstances,
+              "For the instance {name}, {node} {value}. That instance could not fail this cluster over.",
+              "Run failover setup {address} again, with the addresses of all instances in --dashboard-addresses. Otherwise admit the instance in pg_hba.conf and in the firewall."),
           new ReadinessCheck(
               "fastest-profile",
               WORTH_KNOWING,
@@ -282,5 +289,18 @@ final class ProtectionChecks {
     return betterRegion == null
         ? ""
         : " Region " + betterRegion + " has fewer primaries and is a better place for it.";
+  }
+
+  private static Stream<Hit> findUnadmittedInstances(ReadinessContext context) {
+    return context.equipment().peerViews().stream()
+        .filter(peer -> peer.cluster().equals(context.cluster().id()))
+        .flatMap(peer ->
+            peer.unusable().stream()
+                .flatMap(failure ->
+                    context
+                        .respondingServers()
+                        .filter(server -> server.node().name().equals(failure.node()))
+                        .map(server ->
+                            Hit.onServer(server, peer.observer(), failure.kind().description()))));
   }
 }

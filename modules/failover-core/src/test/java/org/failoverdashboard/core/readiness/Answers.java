@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.readiness;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +27,10 @@ import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ServerInspection.Refusal;
 import org.failoverdashboard.core.slots.LogicalSlotState;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
+import org.failoverdashboard.monitoring.api.sharing.PeerView;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.SynchronousGoal;
@@ -287,5 +291,22 @@ final class Answers {
 
   private static String describe(Finding finding) {
     return finding.check() + (finding.node() == null ? "" : " " + finding.node());
+  }
+
+  Answers rejectingAnotherInstance(String node) {
+    var failure = new PeerView.Unusable(node, FailureKind.AUTHENTICATION, Instant.EPOCH);
+    deploymentFacts =
+        deploymentFacts.withPeerViews(
+            List.of(
+                new PeerView(
+                    "other",
+                    cluster.cluster().id(),
+                    "orders",
+                    1,
+                    Diagnosis.Kind.HEALTHY,
+                    "",
+                    List.of(failure),
+                    Duration.ZERO)));
+    return this;
   }
 }

@@ -522,6 +522,7 @@ class ReadinessTableTest {
             "rejoins-uncounted beta"),
         new Case(
             it -> it.controlRegion(it.cluster.node("alpha").region()), "control-database-beside"),
+        new Case(it -> it.rejectingAnotherInstance("beta"), "instance-not-admitted beta"),
         new Case(
             it -> {
               it.cluster.regionOrder(it.cluster.node("beta").region()).failbackMode("ask");

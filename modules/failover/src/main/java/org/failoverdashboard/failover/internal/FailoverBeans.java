@@ -59,6 +59,7 @@ import org.failoverdashboard.failover.internal.servers.RejoinCommand;
 import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
 import org.failoverdashboard.failover.internal.servers.SlotNameStore;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.sharing.PeerViews;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -98,6 +99,7 @@ final class FailoverBeans {
       LeaderLease lease,
       Inventory inventory,
       SnapshotFactory snapshots,
+      PeerViews peers,
       MonitoringService monitoring) {
     return new LeaderElection(
         lease,
@@ -106,7 +108,8 @@ final class FailoverBeans {
             snapshots.isAlone()
                 || monitoring.all().stream()
                     .flatMap(observed -> observed.observations().nodes().stream())
-                    .anyMatch(node -> node.current().isPresent()));
+                    .anyMatch(node -> node.current().isPresent()),
+        () -> LeaderElection.isLockedOut(monitoring.all(), peers));
   }
 
   @Produces

@@ -9,6 +9,7 @@ import org.failoverdashboard.core.readiness.DeploymentFacts;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.failover.internal.servers.RejoinCommand;
+import org.failoverdashboard.monitoring.api.sharing.PeerViews;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 
@@ -18,6 +19,7 @@ public final class DeploymentInspector {
   private final Inventory inventory;
   private final InstanceRegistry instances;
   private final RejoinCommand rejoin;
+  private final PeerViews peers;
   private final Optional<String> rejoinTemplate;
   private final Optional<String> configuredRegion;
 
@@ -26,11 +28,13 @@ public final class DeploymentInspector {
       Inventory inventory,
       InstanceRegistry instances,
       RejoinCommand rejoin,
+      PeerViews peers,
       @Setting.Value(Setting.REJOIN_COMMAND) Optional<String> rejoinTemplate,
       @Setting.Value(Setting.DB_REGION) Optional<String> configuredRegion) {
     this.inventory = inventory;
     this.instances = instances;
     this.rejoin = rejoin;
+    this.peers = peers;
     this.rejoinTemplate = rejoinTemplate;
     this.configuredRegion = configuredRegion;
   }
@@ -39,13 +43,14 @@ public final class DeploymentInspector {
     List<RunningInstance> running = instances.all();
     Optional<String> controlRegion = configuredRegion.or(() -> ControlPlacement.detect(running));
     return new DeploymentFacts(
-        rejoinTemplate.isPresent(),
-        rejoinTemplate.filter(RejoinCommand::usesApplicationName).isPresent(),
-        rejoin.callsScript(),
-        controlRegion.orElse(null),
-        controlRegion
-            .flatMap(region -> ControlPlacement.betterRegion(region, running, primaryRegions()))
-            .orElse(null));
+            rejoinTemplate.isPresent(),
+            rejoinTemplate.filter(RejoinCommand::usesApplicationName).isPresent(),
+            rejoin.callsScript(),
+            controlRegion.orElse(null),
+            controlRegion
+                .flatMap(region -> ControlPlacement.betterRegion(region, running, primaryRegions()))
+                .orElse(null))
+        .withPeerViews(peers.all().stream().filter(it -> !it.unusable().isEmpty()).toList());
   }
 
   private List<String> primaryRegions() {

@@ -114,13 +114,27 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     assertThat(second.leading()).isTrue();
   }
 
+  @Test
+  void lockedOutInstanceYieldsLeadership() throws SQLException {
+    first.renew();
+    new LeaderElection(
+            first,
+            new Keyed(topology().cluster(), new AtomicBoolean(true)),
+            () -> false,
+            () -> true)
+        .renew();
+    second.renew();
+    assertThat(second.leading()).isTrue();
+  }
+
   /** As with another secret key than the one that the passwords were stored with. */
   @Test
   void instanceWithoutNodePasswordsYieldsLeadership() throws SQLException {
     AtomicBoolean canDecrypt = new AtomicBoolean();
     AtomicBoolean hasConnections = new AtomicBoolean();
     LeaderElection leaderElection =
-        new LeaderElection(first, new Keyed(topology().cluster(), canDecrypt), hasConnections::get);
+        new LeaderElection(
+            first, new Keyed(topology().cluster(), canDecrypt), hasConnections::get, () -> false);
 
     leaderElection.renew();
     second.renew();

@@ -1,0 +1,62 @@
+package org.failoverdashboard.monitoring.internal;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.failoverdashboard.common.GroupStatus;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.sharing.GroupMonitor;
+
+/**
+ * Reads the status that the launcher writes every second, so that it is available without the
+ * control database.
+ */
+@SingletonBean
+final class GroupStatusFile implements GroupMonitor {
+  private static final Duration MAX_AGE = Duration.ofSeconds(15);
+  private static final ObjectMapper MAPPER =
+      JsonMapper.builder().addModule(new JavaTimeModule()).build();
+
+  private final Optional<Path> file;
+  private final Time time;
+
+  @Inject
+  GroupStatusFile(@Setting.Value(Setting.GROUP_STATUS) Optional<String> file, Time time) {
+    this.file = file.map(Path::of);
+    this.time = time;
+  }
+
+  @Override
+  public Optional<GroupStatus> status() {
+    return file.map(this::read);
+  }
+
+  private GroupStatus read(Path path) {
+    try {
+      GroupStatus status = MAPPER.readValue(Files.readString(path), GroupStatus.class);
+      return status.observedAt().plus(MAX_AGE).isAfter(time.now()) ? status : unknown();
+    } catch (IOException _) {
+      return unknown();
+    }
+  }
+
+  private GroupStatus unknown() {
+    return new GroupStatus(
+        time.now(),
+        false,
+        "Unknown: this member has stopped reporting on the group. Check its disk space and its log.",
+        List.of(),
+        0,
+        0,
+        List.of());
+  }
+}
