@@ -25,6 +25,10 @@
     </dependency>
     <dependency>
       <groupId>org.failoverdashboard</groupId>
+      <artifactId>group</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.failoverdashboard</groupId>
       <artifactId>history</artifactId>
     </dependency>
     <dependency>

@@ -49,6 +49,12 @@ public final class Cli {
 
   private Cli() {}
 
+  public static String version() {
+    return Objects.requireNonNullElse(
+            Cli.class.getPackage().getImplementationVersion(), "(development build)")
+        .replace("-SNAPSHOT", "");
+  }
+
   /** Returns the name under which the user started the command line. */
   public static String name() {
     return System.getProperty("failover.command", "./failover");
@@ -80,11 +86,7 @@ public final class Cli {
       CommandLine selectedCommand = path.getLast();
       Object command = selectedCommand.getCommand();
       if (root.isVersionHelpRequested()) {
-        terminal.print(
-            "Failover Dashboard "
-                + Objects.requireNonNullElse(
-                        Cli.class.getPackage().getImplementationVersion(), "(development build)")
-                    .replace("-SNAPSHOT", ""));
+        terminal.print("Failover Dashboard " + version());
       } else if (path.stream().anyMatch(CommandLine::isUsageHelpRequested)) {
         selectedCommand.usage(
             terminal.out(), terminal.interactive() ? Help.Ansi.AUTO : Help.Ansi.OFF);

@@ -12,7 +12,12 @@ import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.ControlDatabaseHandle;
+import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.embedded.LibertyServer;
+import org.failoverdashboard.group.GroupClient;
+import org.failoverdashboard.group.GroupFiles;
+import org.failoverdashboard.group.GroupMember;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +48,7 @@ public record CommandContext(
   }
 
   /** Rejects invalid settings and warns about ignored ones. */
-  void validateSettings() {
+  public void validateSettings() {
     SettingsLoader.validate(variables);
     SettingsLoader.ignoredSettingWarnings(variables)
         .forEach(warning -> console.print("WARNING: " + warning));
@@ -79,7 +84,15 @@ public record CommandContext(
 
   /** Connects to the control database of a data directory. */
   public ControlDatabaseHandle openControlDatabase(Path data) {
-    return ControlDatabaseHandle.open(StartCommand.settings(data, this), time);
+    DashboardServerSettings settings = StartCommand.settings(data, this);
+    GroupFiles group = GroupFiles.in(data);
+    if (group.exists() && settings.usesEmbeddedDatabase()) {
+      settings =
+          settings.with(
+              GroupMember.databaseVariables(
+                  new GroupClient(group).databasePort(), InstallationSecrets.in(data)));
+    }
+    return ControlDatabaseHandle.open(settings, time);
   }
 
   int httpPort() {

@@ -17,10 +17,12 @@ import org.failoverdashboard.client.Terminal;
 import org.failoverdashboard.client.commands.ClientCommands;
 import org.failoverdashboard.embedded.EmbeddedServerException;
 import org.failoverdashboard.embedded.InstallationSecrets;
+import org.failoverdashboard.group.domain.GroupException;
 import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.launcher.add.AddCommand;
 import org.failoverdashboard.launcher.backup.BackupCommand;
 import org.failoverdashboard.launcher.backup.RestoreCommand;
+import org.failoverdashboard.launcher.group.GroupCommand;
 import org.failoverdashboard.launcher.kubernetes.ServicesCommand;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -32,6 +34,7 @@ public final class Main {
               Stream.<Class<?>>of(
                   AddCommand.class,
                   StartCommand.class,
+                  GroupCommand.class,
                   ServeCommand.class,
                   ServicesCommand.class,
                   BackupCommand.class,
@@ -66,7 +69,11 @@ public final class Main {
     FLYWAY_LOG.setLevel(Level.WARNING);
     try {
       System.exit(command.getAsInt());
-    } catch (LauncherException | EmbeddedServerException | LabException | UncheckedIOException e) {
+    } catch (LauncherException
+        | EmbeddedServerException
+        | GroupException
+        | LabException
+        | UncheckedIOException e) {
       System.err.println(Terminal.escape(CliErrorFormatter.format(e)));
       System.exit(ExitStatus.FAILED.code());
     }

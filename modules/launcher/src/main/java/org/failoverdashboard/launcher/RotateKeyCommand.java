@@ -3,12 +3,17 @@ package org.failoverdashboard.launcher;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.embedded.ControlDatabaseHandle;
 import org.failoverdashboard.embedded.InstallationSecrets;
+import org.failoverdashboard.embedded.Platform;
+import org.failoverdashboard.group.GroupClient;
+import org.failoverdashboard.group.GroupFiles;
+import org.failoverdashboard.group.domain.GroupView;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.failoverdashboard.regions.api.secrets.SecretTools.KeyRotationResult;
 import picocli.CommandLine.Command;
@@ -70,13 +75,46 @@ final class RotateKeyCommand implements LauncherCommand {
           "There is no secrets.properties in %s. Specify the data directory with --data, or set %s and %s."
               .formatted(dataDir, KEY_VARIABLE, PREVIOUS_KEY_VARIABLE));
     }
-    StateDirectory.lock(dataDir, "Failover Dashboard");
+    if (!GroupFiles.in(dataDir).exists()) {
+      StateDirectory.lock(dataDir, "Failover Dashboard");
+    }
+    Consumer<InstallationSecrets> distribute = distribution(dataDir, commandContext);
     InstallationSecrets secrets = InstallationSecrets.withNewKey(dataDir);
+    distribute.accept(secrets);
     reencryptSecrets(commandContext, secrets.secretKey(), String.valueOf(secrets.previousKey()));
     InstallationSecrets.keyReplaced(dataDir, commandContext.time().now());
+    distribute.accept(InstallationSecrets.in(dataDir));
     commandContext
         .console()
         .print("The new key is in " + dataDir.resolve("secrets.properties") + ": back it up.");
+  }
+
+  /**
+   * Returns what sends the keys to each member of a group. Their instances restart one at a time.
+   */
+  private static Consumer<InstallationSecrets> distribution(
+      Path dataDir, CommandContext commandContext) {
+    if (!GroupFiles.in(dataDir).exists()) {
+      return _ -> {};
+    }
+    Platform.refuseRoot(dataDir);
+    GroupClient client = new GroupClient(GroupFiles.in(dataDir));
+    GroupView view = client.view();
+    if (!view.allKnowState() || !view.hasWritablePrimary()) {
+      throw new LauncherException(
+          "The key was not changed, because a member is unavailable. See ./failover group status.");
+    }
+    return secrets ->
+        client
+            .view()
+            .state()
+            .members()
+            .forEach(member ->
+                commandContext
+                    .console()
+                    .step(
+                        "Updating the keys of " + member.name(),
+                        () -> client.install(member, secrets)));
   }
 
   private static String requireVariable(CommandContext commandContext, String name) {

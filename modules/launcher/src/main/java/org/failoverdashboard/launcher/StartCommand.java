@@ -7,6 +7,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -22,11 +23,14 @@ import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.embedded.OutdatedControlDatabase;
 import org.failoverdashboard.embedded.ProcessUser;
+import org.failoverdashboard.group.GroupFiles;
+import org.failoverdashboard.group.domain.GroupException;
 import org.failoverdashboard.launcher.backup.ControlDatabaseUpgrade;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 import org.flywaydb.core.api.MigrationState;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -61,10 +65,24 @@ public final class StartCommand implements LauncherCommand {
     DashboardServerSettings settings = settings(dataDir, commandContext);
     StateDirectory.lock(
         dataDir, "Failover Dashboard", () -> DashboardServer.checkPrerequisites(settings));
+    serve(commandContext);
+  }
+
+  /** Runs the installation in a data directory that this process has already checked and locked. */
+  public static void runLocked(DataOption dataOption, CommandContext commandContext) {
+    StartCommand command = new StartCommand();
+    command.dataOption = dataOption;
+    command.serve(commandContext);
+  }
+
+  private void serve(CommandContext commandContext) {
+    Path dataDir = dataOption.resolve(commandContext);
+    DashboardServerSettings settings = settings(dataDir, commandContext);
     commandContext.warnAboutListenAddresses();
-    ControlDatabaseUpgrade.run(settings, commandContext, BinaryCache.of(ProcessUser.detect()));
-    DashboardServer dashboardServer = DashboardServer.start(settings, commandContext.time());
-    ShutdownHook.register("stop-program", dashboardServer::close);
+    MemberInstance member =
+        GroupFiles.in(dataDir).exists() ? new MemberInstance(settings, commandContext) : null;
+    DashboardServer dashboardServer =
+        member == null ? startAlone(settings, commandContext) : member.start();
     checkControlDatabase(settings, commandContext, leaveUnreadable == OnOff.ON);
     CliConsole console = commandContext.console();
     boolean ready =
@@ -103,11 +121,30 @@ public final class StartCommand implements LauncherCommand {
                     : dashboardServer.metricsPassword(),
                 resolveRealPath(dataDir),
                 dataOption.directory != null ? " --data " + resolveRealPath(dataDir) : ""));
-    EmbeddedServerException exitFailure = dashboardServer.liberty().awaitEnd();
-    if (!ShutdownHook.isShuttingDown()) {
-      throw exitFailure;
+    awaitEnd(dashboardServer, member);
+  }
+
+  private static DashboardServer startAlone(
+      DashboardServerSettings settings, CommandContext commandContext) {
+    ControlDatabaseUpgrade.run(settings, commandContext, BinaryCache.of(ProcessUser.detect()));
+    DashboardServer server = DashboardServer.start(settings, commandContext.time());
+    ShutdownHook.register("stop-program", server::close);
+    server.restartServersOnExit(message -> commandContext.console().print("WARNING: " + message));
+    return server;
+  }
+
+  /** A member replaces its server for a key rotation. */
+  private static void awaitEnd(DashboardServer server, @Nullable MemberInstance member) {
+    EmbeddedServerException exitFailure = server.liberty().awaitEnd();
+    if (ShutdownHook.isShuttingDown()) {
+      ShutdownHook.await();
+    } else {
+      awaitEnd(
+          Optional.ofNullable(member)
+              .flatMap(it -> it.successorOf(server))
+              .orElseThrow(() -> exitFailure),
+          member);
     }
-    ShutdownHook.await();
   }
 
   /** Resolves symbolic links, so that the user backs up the data and not a link. */
@@ -123,8 +160,7 @@ public final class StartCommand implements LauncherCommand {
   private static void checkControlDatabase(
       DashboardServerSettings settings, CommandContext commandContext, boolean skipUnreadable) {
     Map<String, String> environment = settings.environment();
-    try (ControlDatabaseHandle control =
-        ControlDatabaseHandle.open(settings, commandContext.time())) {
+    try (ControlDatabaseHandle control = commandContext.openControlDatabase(settings.directory())) {
       rejectNewerSchema(
           control.dataSource(),
           environment.getOrDefault(DB_HOST_VARIABLE, settings.directory().toString()));
@@ -139,7 +175,7 @@ public final class StartCommand implements LauncherCommand {
                 environment.getOrDefault(KEY_VARIABLE, secrets.secretKey()),
                 environment.getOrDefault(KEY_VARIABLE + "_PREVIOUS", secrets.previousKey())));
       }
-    } catch (FlywayException | SQLException connectFailure) {
+    } catch (FlywayException | GroupException | SQLException connectFailure) {
       // The dashboard waits for the control database and checks it then.
     }
   }

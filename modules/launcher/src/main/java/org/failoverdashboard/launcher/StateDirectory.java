@@ -52,7 +52,7 @@ public final class StateDirectory {
    * @param preconditionCheck checks the preconditions. An existing directory is locked first, so
    *     that a running instance is not reported as a port conflict
    */
-  static void lock(Path directory, String processName, Runnable preconditionCheck) {
+  public static void lock(Path directory, String processName, Runnable preconditionCheck) {
     boolean directoryMissing = !Files.exists(directory);
     if (directoryMissing) {
       preconditionCheck.run();

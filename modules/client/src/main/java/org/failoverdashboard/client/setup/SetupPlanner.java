@@ -13,7 +13,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.failoverdashboard.client.ApiClient;
+import org.failoverdashboard.client.ApiException;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
 import org.failoverdashboard.client.JsonTrees;
@@ -106,7 +108,10 @@ public final class SetupPlanner {
 
   /** Keeps the addresses of earlier runs, which may belong to other instances. */
   private List<String> dashboardAddresses() {
-    List<String> detected = cluster.members().stream().map(registration::dashboardAddress).toList();
+    List<String> detected =
+        Stream.concat(
+                cluster.members().stream().map(registration::dashboardAddress), groupAddresses())
+            .toList();
     if (!options.dashboardAddresses.isEmpty()) {
       return DashboardAddresses.merge(options.dashboardAddresses, detected);
     }
@@ -132,6 +137,17 @@ public final class SetupPlanner {
       return known;
     }
     return DashboardAddresses.merge(answer, detected);
+  }
+
+  private Stream<String> groupAddresses() {
+    try {
+      return api.get("/group").findValuesAsText("address").stream()
+          .map(it -> it.replaceAll("^\\[|]?:\\d+$", ""))
+          .filter(DashboardAddresses::isValid);
+    } catch (ApiException _) {
+      // Earlier releases have no groups. The final check names an instance that cannot log in.
+      return Stream.empty();
+    }
   }
 
   private void planRegions(Collection<String> codes) {

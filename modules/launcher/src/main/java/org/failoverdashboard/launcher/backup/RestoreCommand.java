@@ -8,6 +8,7 @@ import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.embedded.StagedControlDatabase;
+import org.failoverdashboard.group.GroupFiles;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.DataOption;
@@ -34,6 +35,11 @@ public final class RestoreCommand implements LauncherCommand {
   public void run(CommandContext commandContext) {
     Path backupFile = backup.toAbsolutePath().normalize();
     Path dataDirectory = dataOption.resolve(commandContext);
+    if (GroupFiles.in(dataDirectory).exists()) {
+      throw new LauncherException(
+          dataDirectory
+              + " belongs to a group and was not changed. Restore into an empty directory, then run ./failover group create there.");
+    }
     CliConsole console = commandContext.console();
     try (BackupArchive archive = BackupArchive.open(backupFile)) {
       console.step("Verifying " + backupFile, archive::verify);
@@ -47,7 +53,7 @@ public final class RestoreCommand implements LauncherCommand {
     }
   }
 
-  private static void restore(
+  static void restore(
       BackupArchive archive, StagedControlDatabase control, CommandContext commandContext) {
     try {
       IdGenerator idGenerator = new UuidV7(commandContext.time(), new SecureRandom());

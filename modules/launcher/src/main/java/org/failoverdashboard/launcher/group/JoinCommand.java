@@ -1,0 +1,57 @@
+package org.failoverdashboard.launcher.group;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import org.failoverdashboard.common.network.LocalAddress;
+import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.group.Enrollment;
+import org.failoverdashboard.group.GroupFiles;
+import org.failoverdashboard.group.JoinToken;
+import org.failoverdashboard.group.database.InstalledPostgres;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.MemberInstance;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "join", description = "Make this host a member of an existing group.")
+final class JoinCommand extends EnrollCommand {
+  @Parameters(paramLabel = "TOKEN", description = "From group create, invite or remove.")
+  String token = "";
+
+  @Mixin MemberOptions options = new MemberOptions();
+
+  @Override
+  void check(DashboardServerSettings settings, CommandContext context) throws IOException {
+    InstalledPostgres.ofVersion(
+        JoinToken.parse(token).postgresVersion(), MemberInstance.configuredPostgres(context));
+    if (GroupFiles.in(settings.directory()).exists()
+        || Files.exists(settings.directory().resolve("control"))) {
+      throw new LauncherException(
+          settings.directory().toRealPath()
+              + " holds another installation or an earlier membership. Nothing was changed. To join, stop Failover Dashboard here and move the contents of that directory elsewhere.");
+    }
+    enrollment(settings, context).check();
+  }
+
+  @Override
+  void enroll(DashboardServerSettings settings, CommandContext context)
+      throws IOException, InterruptedException {
+    Enrollment enrollment = enrollment(settings, context);
+    enrollment.join(JoinToken.parse(token), MemberInstance.installationOf(settings));
+    context
+        .console()
+        .print(
+            """
+            This host joined the group as %s at %s. It copies the control database when it starts.
+            Run failover setup again for each existing cluster, so that its servers admit this host.\
+            """
+                .formatted(enrollment.name(), enrollment.address()));
+  }
+
+  private Enrollment enrollment(DashboardServerSettings settings, CommandContext context) {
+    return options.enrollment(
+        settings, () -> LocalAddress.towards(JoinToken.parse(token).address()), context.time());
+  }
+}

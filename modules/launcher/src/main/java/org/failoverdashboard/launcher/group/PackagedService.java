@@ -1,0 +1,65 @@
+package org.failoverdashboard.launcher.group;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.failoverdashboard.embedded.DashboardServerSettings;
+import org.failoverdashboard.embedded.Platform;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.DataOption;
+import org.failoverdashboard.launcher.LauncherException;
+
+/** The systemd service of the Debian package. */
+final class PackagedService {
+  static final String COMMAND = "/usr/bin/failover";
+  private static final String NAME = "failover-dashboard";
+  private static final Path HOME = Path.of("/usr/lib", NAME);
+
+  private PackagedService() {}
+
+  /** Whether root runs the packaged command on the service's data. */
+  static boolean manages(DashboardServerSettings settings) {
+    return Platform.uid() == 0
+        && Files.isDirectory(Path.of("/run/systemd/system"))
+        && settings.repository().equals(HOME)
+        && new DataOption().resolve(CommandContext.ofProcess()).equals(settings.directory());
+  }
+
+  /**
+   * Runs the command as the service user while the service is stopped. After a failure, a service
+   * that ran is started again.
+   */
+  static void enroll(List<String> arguments, CommandContext context)
+      throws IOException, InterruptedException {
+    boolean wasRunning = systemctl("is-active", "--quiet");
+    List<String> command = new ArrayList<>(List.of("/sbin/runuser", "-u", NAME, "--", COMMAND));
+    command.addAll(arguments);
+    command.add("--no-start");
+    if (!systemctl("stop") || !succeeds(command)) {
+      throw new LauncherException(
+          wasRunning && systemctl("start")
+              ? "The service runs as before."
+              : "The service is not running.");
+    }
+    if (!systemctl("enable", "--quiet", "--now")) {
+      throw new LauncherException("The service did not start. See journalctl -u " + NAME + ".");
+    }
+    context
+        .console()
+        .print("The service is starting. Check the members with: sudo ./failover group status");
+  }
+
+  private static boolean systemctl(String... arguments) throws IOException, InterruptedException {
+    return succeeds(
+        Stream.of(List.of("systemctl"), List.of(arguments), List.of(NAME))
+            .flatMap(List::stream)
+            .toList());
+  }
+
+  private static boolean succeeds(List<String> command) throws IOException, InterruptedException {
+    return new ProcessBuilder(command).directory(HOME.toFile()).inheritIO().start().waitFor() == 0;
+  }
+}
