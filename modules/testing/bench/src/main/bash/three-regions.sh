@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The hosts and network of `./failover bench three-regions` and `./failover bench switchover`.
+# The hosts and network of the benchmarks three-regions, switchover and group.
 # Region N is a network namespace with the address 10.0.N.2.
 # The benchmark runs in the namespace that routes between them, so its clients also reach an isolated region.
 set -euo pipefail
@@ -12,12 +12,14 @@ die() { echo "$*" >&2; exit 1; }
 if [ "$1" = sandbox ]; then
   PATH=$PATH:/usr/sbin:$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1)
   programs='etcd patroni' packages='etcd-server patroni python3-etcd'
+  export CONTROL_PLANE=patroni BENCH=$4
+  [[ $4 != group && $* != *'--control-plane group'* ]] || CONTROL_PLANE=group programs=pg_rewind packages=
   [ "$4" != switchover ] || programs='ssh sshd' packages=openssh-server
   for program in unshare ip nft openssl initdb redis-server $programs; do
     command -v "$program" >/dev/null || die "This benchmark needs $program on the PATH. On Debian 13, install:" \
       "iproute2 nftables postgresql redis-server $packages"
   done
-  [[ $4 == switchover || $(patroni --version) != 'patroni '[0-3].* ]] ||
+  [[ $programs != *patroni || $(patroni --version) != 'patroni '[0-3].* ]] ||
     die "This benchmark needs Patroni 4 or newer. Install it with: pipx install 'patroni[etcd3,psycopg2-binary]'"
   export THREE_REGIONS=$repository/target/bench/three-regions
   mkdir -p "$repository/target/bench"
@@ -55,17 +57,56 @@ clone_node() {
 # conninfo CLUSTER PRIMARY_HOST STANDBY
 conninfo() { echo "host=$2 port=620$1 user=replicator password=$PGPASSWORD sslmode=require application_name=$3"; }
 
-# Bypasses ./failover, which would rebuild if a file changed during the run.
-start_instance() {
-  local launcher=$repository/modules/launcher/target
+# run_java MODULE CLASS ARGUMENT...: replaces this shell with Java in the region, with the options of a release.
+# It bypasses ./failover, which would rebuild if a file changed during the run.
+run_java() {
+  local target=$repository/modules/$1/target
   touch "$DATA/failover.conf"
   FAILOVER_SECRET_KEY=$(printf %32s bench | base64) FAILOVER_INSTANCE=$region FAILOVER_INSTANCE_REGION=$region \
     FAILOVER_HTTP_HOST='*' FAILOVER_HTTP_PORT=9080 FAILOVER_TUNING=small FAILOVER_CONF=$DATA PATH=$PATH:${script%/*} \
-    nice nsenter "--net=/run/netns/$region" "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED \
-    "-Dfailover.repository=$repository" -cp "$launcher/classes:$launcher/lib/*" org.failoverdashboard.launcher.Main \
-    serve --data "$DATA/instance" >>"$DATA/instance.log" 2>&1 &
+    exec nice nsenter "--net=/run/netns/$region" "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED \
+    -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms16m --sun-misc-unsafe-memory-access=allow \
+    "-Dfailover.repository=$repository" -cp "$target/classes:$target/lib/*" "org.failoverdashboard.$2" "${@:3}"
+}
+
+run_failover() { run_java launcher launcher.Main "$@" --data "$DATA/instance"; }
+
+start_instance() {
+  case $BENCH/$CONTROL_PLANE in
+    group/*) run_java testing/bench bench.regions.WritingGroupMember "$DATA/instance" ;;
+    */group) run_failover start ;;
+    *) run_failover serve ;;
+  esac >>"$DATA/instance.log" 2>&1 &
   echo $! >"$DATA/instance.pid"
 }
+
+instance_runs() { [ -e "$DATA/instance.pid" ] && kill -0 "$(cat "$DATA/instance.pid")" 2>/dev/null; }
+
+signal_region() { ip netns pids "$region" | xargs -r kill "-$1" || true; }
+
+rejoin_command="three-regions.sh rejoin {node} {primary_host} {primary_port}"
+
+# A member runs its control plane and its instance in one process.
+if [ "$CONTROL_PLANE" = group ]; then
+  case $1 in
+    enroll)
+      [ "$2" != 1 ] || run_failover group create --address "$HOST" --no-start >"$THREE_REGIONS/token"
+      run_failover group join "$(grep -o 'fd1[^ ]*' "$THREE_REGIONS/token")" --no-start
+      ;;
+    start-control-plane) exit ;;
+    start-instance)
+      while [ -e "$DATA/stopping" ] && instance_runs; do sleep 0.1; done
+      rm -f "$DATA/stopping"
+      instance_runs || FAILOVER_REJOIN_COMMAND=$rejoin_command start_instance
+      exit
+      ;;
+    stop-control-plane) touch "$DATA/stopping" && exec kill "$(cat "$DATA/instance.pid")" ;;
+    kill | kill-instance) touch "$DATA/stopping" ;;
+    switch-control-primary) run_failover group switchover "$region" ;;
+    kill-postgres) exec kill -KILL "$(head -n 1 "$DATA/instance/group/postgres/postmaster.pid")" ;;
+    lose-data) exec rm -r "$DATA/instance/group/postgres" ;;
+  esac
+fi
 
 case $1 in
   init)
@@ -87,7 +128,7 @@ case $1 in
     # This shell stays process 1, to reap killed servers.
     "${@:2}" || exit
     for n in 1 2 3; do "$script" kill $n 2>/dev/null; done
-    rm -rf "$THREE_REGIONS"/region?/{cluster?,patroni,etcd,control}
+    rm -rf "$THREE_REGIONS"/region?/{cluster?,patroni,etcd,control,instance/group/postgres}
     ;;
   delay) # Routes the packets between regions through the benchmark's TUN device.
     ip link set delay txqueuelen 20000 up
@@ -131,7 +172,7 @@ SQL
   start-instance)
     FAILOVER_DB_HOST=$HOSTS FAILOVER_DB_OWNER_USER=failover_owner \
       FAILOVER_REDIS_URL=sentinel://:$REDIS_PASSWORD@$HOSTS/failover \
-      FAILOVER_REJOIN_COMMAND="three-regions.sh rejoin {node} {primary_host} {primary_port}" start_instance
+      FAILOVER_REJOIN_COMMAND=$rejoin_command start_instance
     ;;
   start-single-instance)
     "${as_user[@]}" initdb -D "$DATA/control" -U failover -A trust -E UTF8 --no-sync
@@ -163,14 +204,19 @@ SQL
   allow-stop) rm -f "$THREE_REGIONS/no-stop" ;;
   enable-archiving) printf '%s\n' 'archive_mode = on' "archive_command = 'true'" >>"$DATA/cluster2/postgresql.conf" ;;
   suspend-instance)
-    kill -STOP "$(cat "$DATA/instance.pid")"
+    pid=$(cat "$DATA/instance.pid")
+    [ "$CONTROL_PLANE" != group ] || pid=$(pgrep -x java -P "$pid")
+    kill -STOP "$pid"
     sleep 6
-    kill -CONT "$(cat "$DATA/instance.pid")"
+    kill -CONT "$pid"
     ;;
   kill-instance) kill -KILL "$(cat "$DATA/instance.pid")" ;;
   kill) while pids=$(ip netns pids "$region") && [ -n "$pids" ]; do xargs kill -KILL <<<"$pids" || true; done ;;
   isolate) nft "add rule ip regions faults iifname $region drop; add rule ip regions faults oifname $region drop" ;;
-  block-control-database) nft "add rule ip regions faults iifname $region tcp dport 5432 drop" ;;
+  block-control-database) nft "add rule ip regions faults iifname $region tcp dport { 5432, 9470 } drop" ;;
+  split) nft "add rule ip regions faults ip saddr $HOST ip daddr 10.0.$(($2 % 3 + 1)).2 drop" ;;
+  freeze) signal_region STOP ;;
+  resume) signal_region CONT ;;
   reconnect) nft flush chain ip regions faults ;;
   *) die "Unknown command '$1'." ;;
 esac

@@ -13,6 +13,7 @@ import org.failoverdashboard.bench.live.AlertsBench;
 import org.failoverdashboard.bench.live.IdleBench;
 import org.failoverdashboard.bench.live.LiveBench;
 import org.failoverdashboard.bench.live.StartBench;
+import org.failoverdashboard.bench.regions.GroupBench;
 import org.failoverdashboard.bench.regions.ManyPrimariesBench;
 import org.failoverdashboard.bench.regions.SwitchoverBench;
 import org.failoverdashboard.bench.regions.ThreeRegionsBench;
@@ -39,6 +40,7 @@ public final class Bench {
       case "floor" -> BaselineFailoverBench.run(options, commandContext);
       case "region" -> RegionBench.run(options, commandContext);
       case "three-regions" -> ThreeRegionsBench.run(options, commandContext);
+      case "group" -> GroupBench.run(options, commandContext);
       case "many-primaries" -> ManyPrimariesBench.run(options, commandContext);
       case "switchover" -> SwitchoverBench.run(options, commandContext);
       case "start" -> StartBench.run(options, commandContext);
@@ -54,7 +56,7 @@ public final class Bench {
               "There is no benchmark '"
                   + benchmarkName
                   + "'; there are: summary, failover, clients, floor, region, start, idle, live, access, history, alerts,"
-                  + " lag, soak, three-regions, many-primaries, switchover.");
+                  + " lag, soak, three-regions, group, many-primaries, switchover.");
     }
   }
 }

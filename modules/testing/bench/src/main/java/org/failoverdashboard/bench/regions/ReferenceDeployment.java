@@ -7,21 +7,19 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.common.network.BoundedHttpClient;
-import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.ProcessUser;
+import org.failoverdashboard.group.GroupClient;
+import org.failoverdashboard.group.GroupFiles;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.launcher.CommandContext;
@@ -41,11 +39,30 @@ final class ReferenceDeployment {
   private final Path logDirectory;
   private final BoundedHttpClient http = BoundedHttpClient.create();
   private final List<DashboardClient> instances = createClients(9080);
-  private final List<DashboardClient> patroniClients = createClients(8008);
+  private final Map<Integer, GroupClient> groupClients = new HashMap<>();
+  private final ControlPlane controlPlane;
 
   ReferenceDeployment(CommandContext context) {
     this.context = context;
     this.logDirectory = context.repository().resolve("target/bench/three-regions");
+    // three-regions.sh derives it from the command line.
+    this.controlPlane =
+        "patroni".equals(context.variables().get("CONTROL_PLANE"))
+            ? new PatroniControlPlane(this)
+            : new GroupControlPlane(this);
+  }
+
+  ControlPlane controlPlane() {
+    return controlPlane;
+  }
+
+  Path dataDirectory(int region) {
+    return logDirectory.resolve("region" + region + "/instance");
+  }
+
+  GroupClient groupClient(int region) {
+    return groupClients.computeIfAbsent(
+        region, _ -> new GroupClient(GroupFiles.in(dataDirectory(region))));
   }
 
   static List<Integer> otherRegions(int region) {
@@ -56,7 +73,7 @@ final class ReferenceDeployment {
     return "10.0." + region + ".2";
   }
 
-  private static List<DashboardClient> createClients(int port) {
+  static List<DashboardClient> createClients(int port) {
     return REGIONS.stream()
         .map(region ->
             DashboardClient.of(URI.create("http://" + host(region) + ":" + port), PASSWORD))
@@ -64,9 +81,9 @@ final class ReferenceDeployment {
   }
 
   void start(String profile) {
-    REGIONS.forEach(region -> run("start-control-plane", region));
+
     REGIONS.forEach(region -> run("create-cluster", region));
-    REGIONS.forEach(region -> run("start-instance", region));
+    controlPlane.create();
     awaitControlPlane();
     importInventory(REGIONS, profile, 2);
   }
@@ -117,9 +134,7 @@ final class ReferenceDeployment {
   }
 
   void awaitControlPlane() {
-    await(
-        "two synchronous standbys of the control database",
-        () -> controlMembers("quorum_standby").size() == 2);
+    await("two synchronous standbys of the control database", controlPlane::hasTwoStandbys);
     await("all instances to be ready", () -> REGIONS.stream().allMatch(this::isReady));
   }
 
@@ -159,23 +174,11 @@ final class ReferenceDeployment {
   }
 
   boolean hasControlPrimary(int region) {
-    return controlMembers("leader").contains(region);
+    return controlPlane.hasPrimary(region);
   }
 
-  /** Queries PostgreSQL, because Patroni names a leader before its promotion ends. */
   boolean hasControlPrimaryOutside(int region) {
-    return otherRegions(region).stream()
-        .anyMatch(other -> {
-          try (Connection connection =
-              DriverManager.getConnection(
-                  "jdbc:postgresql://" + host(other) + "/postgres?loginTimeout=2",
-                  "postgres",
-                  PASSWORD)) {
-            return Sql.one(connection, "select not pg_is_in_recovery()", row -> row.getBoolean(1));
-          } catch (SQLException unavailable) {
-            return false;
-          }
-        });
+    return otherRegions(region).stream().anyMatch(controlPlane::acceptsWrites);
   }
 
   /**
@@ -205,16 +208,7 @@ final class ReferenceDeployment {
     await(
         "a switchover of the control database",
         () -> {
-          controlMembers("leader").stream()
-              .filter(primary -> primary != region)
-              .forEach(primary ->
-                  patroniClients
-                      .get(primary - 1)
-                      .send(
-                          "POST",
-                          "/switchover",
-                          "{\"leader\": \"control%d\", \"candidate\": \"control%d\"}"
-                              .formatted(primary, region)));
+          controlPlane.requestSwitchover(region);
           return hasControlPrimary(region);
         });
     awaitControlPlane();
@@ -239,19 +233,7 @@ final class ReferenceDeployment {
         });
   }
 
-  private List<Integer> controlMembers(String role) {
-    return patroniClients
-        .getFirst()
-        .get("/cluster")
-        .path("members")
-        .valueStream()
-        .filter(member -> member.path("role").asText().equals(role))
-        .filter(member -> Set.of("running", "streaming").contains(member.path("state").asText()))
-        .map(ReferenceDeployment::regionNumber)
-        .toList();
-  }
-
-  private static int regionNumber(JsonNode member) {
+  static int regionNumber(JsonNode member) {
     return Integer.parseInt(member.path("name").asText().replaceAll("\\D", ""));
   }
 

@@ -52,10 +52,10 @@ public final class ThreeRegionsBench {
       double controlSeconds,
       double reconnectSeconds,
       double floorSeconds) {
-    String summary(Duration unresponsiveTimeout) {
+    String summary(Duration unresponsiveTimeout, int controlTargetSeconds) {
       double targetSeconds =
           controlPrimary
-              ? 45
+              ? controlTargetSeconds
               : unresponsiveTimeout.toMillis() / 1e3 + floorSeconds + (leader ? 2 : 1);
       return String.format(
           Locale.ROOT,
@@ -100,7 +100,8 @@ public final class ThreeRegionsBench {
 
   public static void run(List<String> arguments, CommandContext context) {
     CliArguments options =
-        CliArguments.parse(arguments, Set.of("scenario", "profile", "round-trips"));
+        CliArguments.parse(
+            arguments, Set.of("scenario", "profile", "round-trips", "control-plane"));
     List<String> scenarios =
         List.of(options.option("scenario", String.join(",", SCENARIOS)).split(",", -1));
     String profile = options.option("profile", "balanced");
@@ -110,10 +111,11 @@ public final class ThreeRegionsBench {
     if (!options.words().isEmpty()
         || !SCENARIOS.containsAll(scenarios)
         || !roundTrips.matches("\\d{1,3}(,\\d{1,3}){2}")
+        || !options.option("control-plane", "group").matches("group|patroni")
         || timing == null) {
       throw new LauncherException(
           "Usage: ./failover bench three-regions [--scenario down,isolate,restart,stop,control,leader]"
-              + " [--profile balanced|fastest] [--round-trips 90,140,65]");
+              + " [--profile balanced|fastest] [--round-trips 90,140,65] [--control-plane group|patroni]");
     }
     List<Integer> delays = Stream.of(roundTrips.split(",", -1)).map(Integer::valueOf).toList();
     ThreeRegionsBench bench =
@@ -220,7 +222,7 @@ public final class ThreeRegionsBench {
                 region,
                 secondsSince(startNanos)));
     context.pause(SETTLE_TIME);
-    deployment.run("start-control-plane", region);
+    deployment.controlPlane().restart(region);
     awaitRecovery();
   }
 
@@ -287,7 +289,9 @@ public final class ThreeRegionsBench {
             reconnectSeconds,
             Objects.requireNonNull(baselineSeconds.get(region)));
     rounds.add(round);
-    context.console().print(round.summary(unresponsiveTimeout));
+    context
+        .console()
+        .print(round.summary(unresponsiveTimeout, deployment.controlPlane().targetSeconds()));
 
     deployment.run("reconnect", region);
     if (regionDown) {
