@@ -103,7 +103,7 @@ if [ "$CONTROL_PLANE" = group ]; then
     stop-control-plane) touch "$DATA/stopping" && exec kill "$(cat "$DATA/instance.pid")" ;;
     kill | kill-instance) touch "$DATA/stopping" ;;
     switch-control-primary) run_failover group switchover "$region" ;;
-    kill-postgres) exec kill -KILL "$(head -n 1 "$DATA/instance/group/postgres/postmaster.pid")" ;;
+    kill-postgres) pkill -KILL -f "postgres -D $DATA/instance/" || true && exit ;;
     lose-data) exec rm -r "$DATA/instance/group/postgres" ;;
   esac
 fi
@@ -155,10 +155,13 @@ SQL
     ;;
   clone)
     "${as_user[@]}" pg_ctl -s -D "$DATA/cluster$3" -m immediate stop || true
+    touch "$DATA/cluster$3.cloning"
     clone_node "$3" "$4"
+    rm "$DATA/cluster$3.cloning"
     ;;
   rejoin) # rejoin NODE PRIMARY_HOST PORT: like SSH, it fails unless the calling instance can reach the node.
-    pg_isready -h "10.0.${2#region}.2" -p "$4"
+    # A copy fails if its source is promoted meanwhile, and leaves the node stopped.
+    pg_isready -h "10.0.${2#region}.2" -p "$4" || [ -e "$THREE_REGIONS/$2/cluster${4#620}.cloning" ]
     exec "$script" clone "${2#region}" "${4#620}" "$3"
     ;;
   start-nodes) for n in 1 2 3; do start_node $n; done ;;

@@ -47,7 +47,7 @@ public final class GroupBench {
   private GroupBench(CommandContext context, int seed) {
     this.context = context;
     this.deployment = new ReferenceDeployment(context);
-    this.group = new GroupControlPlane(deployment);
+    this.group = new GroupControlPlane(deployment, context.time());
     this.random = new Random(seed);
   }
 

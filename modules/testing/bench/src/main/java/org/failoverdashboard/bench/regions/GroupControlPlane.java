@@ -2,14 +2,16 @@ package org.failoverdashboard.bench.regions;
 
 import static org.failoverdashboard.bench.regions.ReferenceDeployment.REGIONS;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Optional;
-import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.group.domain.DatabaseStatus;
-import org.failoverdashboard.group.domain.GroupException;
-import org.failoverdashboard.group.domain.GroupView;
+import org.failoverdashboard.common.GroupStatus;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.group.GroupFiles;
+import org.failoverdashboard.group.network.Json;
 
 /** A group, created with the commands that users run. */
-record GroupControlPlane(ReferenceDeployment deployment) implements ControlPlane {
+record GroupControlPlane(ReferenceDeployment deployment, Time time) implements ControlPlane {
   @Override
   public void create() {
     REGIONS.forEach(region -> {
@@ -26,14 +28,16 @@ record GroupControlPlane(ReferenceDeployment deployment) implements ControlPlane
   @Override
   public boolean hasTwoStandbys() {
     return REGIONS.stream()
-        .allMatch(region -> view(region).filter(GroupView::toleratesLoss).isPresent());
+        .allMatch(region -> status(region).filter(GroupStatus::tolerant).isPresent());
   }
 
   @Override
   public boolean hasPrimary(int region) {
-    return view(region)
-        .filter(it -> it.has(it.named("region" + region).id(), DatabaseStatus.Role.PRIMARY))
-        .isPresent();
+    return status(region).stream()
+        .flatMap(it -> it.members().stream())
+        .anyMatch(it ->
+            it.name().equals("region" + region)
+                && it.role() == GroupStatus.GroupMemberRole.PRIMARY);
   }
 
   @Override
@@ -43,10 +47,7 @@ record GroupControlPlane(ReferenceDeployment deployment) implements ControlPlane
 
   @Override
   public void requestSwitchover(int region) {
-    if (!hasPrimary(region)
-        && view(region)
-            .filter(it -> it.toleratesLoss() && it.state().switchoverTarget() == null)
-            .isPresent()) {
+    if (!hasPrimary(region) && hasTwoStandbys()) {
       deployment.run("switch-control-primary", region);
     }
   }
@@ -56,13 +57,15 @@ record GroupControlPlane(ReferenceDeployment deployment) implements ControlPlane
     return 12;
   }
 
-  Optional<GroupView> view(int region) {
+  /** Reads the member's file, because requests would add load during a failover. */
+  private Optional<GroupStatus> status(int region) {
     try {
       return Optional.of(
-          deployment
-              .groupClient(region)
-              .view(new HostPort(ReferenceDeployment.host(region), 9470)));
-    } catch (GroupException _) {
+              Json.read(
+                  Files.readString(GroupFiles.in(deployment.dataDirectory(region)).status()),
+                  GroupStatus.class))
+          .filter(it -> it.observedAt().plusSeconds(1).isAfter(time.now()));
+    } catch (IOException _) {
       return Optional.empty();
     }
   }

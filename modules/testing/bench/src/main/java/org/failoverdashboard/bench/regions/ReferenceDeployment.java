@@ -8,7 +8,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,8 +17,6 @@ import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.common.network.BoundedHttpClient;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.ProcessUser;
-import org.failoverdashboard.group.GroupClient;
-import org.failoverdashboard.group.GroupFiles;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.launcher.CommandContext;
@@ -39,7 +36,7 @@ final class ReferenceDeployment {
   private final Path logDirectory;
   private final BoundedHttpClient http = BoundedHttpClient.create();
   private final List<DashboardClient> instances = createClients(9080);
-  private final Map<Integer, GroupClient> groupClients = new HashMap<>();
+
   private final ControlPlane controlPlane;
 
   ReferenceDeployment(CommandContext context) {
@@ -49,7 +46,7 @@ final class ReferenceDeployment {
     this.controlPlane =
         "patroni".equals(context.variables().get("CONTROL_PLANE"))
             ? new PatroniControlPlane(this)
-            : new GroupControlPlane(this);
+            : new GroupControlPlane(this, context.time());
   }
 
   ControlPlane controlPlane() {
@@ -58,11 +55,6 @@ final class ReferenceDeployment {
 
   Path dataDirectory(int region) {
     return logDirectory.resolve("region" + region + "/instance");
-  }
-
-  GroupClient groupClient(int region) {
-    return groupClients.computeIfAbsent(
-        region, _ -> new GroupClient(GroupFiles.in(dataDirectory(region))));
   }
 
   static List<Integer> otherRegions(int region) {

@@ -111,7 +111,7 @@ public final class ThreeRegionsBench {
     if (!options.words().isEmpty()
         || !SCENARIOS.containsAll(scenarios)
         || !roundTrips.matches("\\d{1,3}(,\\d{1,3}){2}")
-        || !options.option("control-plane", "group").matches("group|patroni")
+        || !options.option("control-plane", "patroni").matches("group|patroni")
         || timing == null) {
       throw new LauncherException(
           "Usage: ./failover bench three-regions [--scenario down,isolate,restart,stop,control,leader]"
