@@ -29,6 +29,9 @@ final class Coordinator implements AutoCloseable {
   /** An election in Raft should not coincide with one of a primary. */
   private static final Duration TRANSFER_DELAY = Duration.ofSeconds(3);
 
+  private static final Duration VOTER_RETRY_DELAY = Duration.ofSeconds(15);
+
+  private final Time time;
   private final GroupFiles files;
   private final MemberState shared;
   private final MemberKeys keys;
@@ -37,11 +40,14 @@ final class Coordinator implements AutoCloseable {
   private final Stagnation health;
   private volatile @Nullable RaftRegister raft;
   private boolean closed;
+  private long nextVoterChangeNanos;
 
   Coordinator(GroupFiles files, MemberState shared, MemberKeys keys, Time time) {
     this.files = files;
     this.shared = shared;
     this.keys = keys;
+    this.time = time;
+    this.nextVoterChangeNanos = time.nanoTime();
     this.revision = new Stagnation(time);
     this.betterPrimary = new Stagnation(time);
     this.health = new Stagnation(time);
@@ -64,7 +70,7 @@ final class Coordinator implements AutoCloseable {
           "The Raft log in %s is missing. Remove this member with ./failover group remove %s on another member, and join again."
               .formatted(files.raft(), self.name()));
     }
-    // Ratis would exit the process if its port were taken.
+    // Ratis does not say what to do if its port is taken.
     new Listener(Listener.bindAddress(self.raftAddress())).close();
     raft =
         new RaftRegister(
@@ -99,12 +105,13 @@ final class Coordinator implements AutoCloseable {
     if (next.isPresent()) {
       leader.commit(next.get());
     } else if (!state.memberIds().containsAll(leader.voters())) {
-      leader.setVoters(
+      setVoters(
+          leader,
           state.members().stream().filter(it -> leader.voters().contains(it.id())).toList());
     } else if (view.allStream()
         && view.allKnowState()
         && !leader.voters().containsAll(state.memberIds())) {
-      leader.setVoters(state.members());
+      setVoters(leader, state.members());
     } else if (view.toleratesLoss()
         && state.epoch().hasPrimary(shared.id())
         && healthAge.compareTo(TRANSFER_DELAY) > 0) {
@@ -114,6 +121,15 @@ final class Coordinator implements AutoCloseable {
               .filter(it -> !it.equals(shared.id()))
               .findFirst()
               .orElseThrow());
+    }
+  }
+
+  private void setVoters(RaftRegister leader, List<Member> members)
+      throws IOException, InterruptedException {
+    if (time.nanoTime() - nextVoterChangeNanos >= 0) {
+      nextVoterChangeNanos = time.nanoTime() + VOTER_RETRY_DELAY.toNanos();
+      leader.setVoters(members, shared.state());
+      nextVoterChangeNanos = time.nanoTime();
     }
   }
 

@@ -110,6 +110,8 @@ public record Enrollment(
   }
 
   private MemberKeys prepare() throws IOException {
+    // A failed attempt to create a group may have left one.
+    FileOperations.remove(staging().postgres());
     Files.createDirectories(staging().raft());
     MemberKeys.generate(staging().key());
     return new MemberKeys(staging().key());

@@ -50,11 +50,6 @@ public final class GroupClient {
     return callSelf(Request.VIEW, "", LocalView.class).view();
   }
 
-  /** Asks this member from another network namespace or host. */
-  public GroupView view(HostPort address) {
-    return call(address, Request.VIEW, "", LocalView.class).view();
-  }
-
   public int databasePort() {
     return callSelf(Request.VIEW, "", LocalView.class).databasePort();
   }
@@ -98,16 +93,10 @@ public final class GroupClient {
   private <T> T callSelf(Request request, Object argument, Class<T> type) {
     // The published address may be translated, and unreachable from the host itself.
     InetAddress bound = Listener.bindAddress(self.address()).getAddress();
-    return call(
+    HostPort address =
         bound.isAnyLocalAddress()
             ? new HostPort("127.0.0.1", self.address().port())
-            : self.address(),
-        request,
-        argument,
-        type);
-  }
-
-  private <T> T call(HostPort address, Request request, Object argument, Class<T> type) {
+            : self.address();
     try (Channel channel = Channel.request(keys, address, keys.fingerprints(), request, argument)) {
       return channel.response(type);
     } catch (IOException e) {

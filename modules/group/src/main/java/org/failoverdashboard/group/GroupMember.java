@@ -138,9 +138,9 @@ public final class GroupMember implements AutoCloseable {
           tunnels.closeForbidden();
           heartbeats.subscribeToNewMembers();
         });
-    every(Duration.ofSeconds(1), "status", this::writeStatus);
+    every(Duration.ofMillis(500), "status", this::writeStatus);
     every(Duration.ofSeconds(1), "renew-key", this::renewKey);
-    every(Duration.ofSeconds(5), "placement", this::readPlacement);
+    every(Duration.ofSeconds(15), "placement", this::readPlacement);
   }
 
   /** Returns the settings with which a client on this host reaches the control primary. */
@@ -149,7 +149,7 @@ public final class GroupMember implements AutoCloseable {
     // The tunnel is encrypted, and a request for TLS would cost a round trip.
     variables.put(Setting.DB_TLS.variable(), "disable");
     // A login may wait for a promotion.
-    variables.put("CONTROL_DB_LOGIN_TIMEOUT", "4s");
+    variables.put("CONTROL_DB_LOGIN_TIMEOUT", "6s");
     return variables;
   }
 

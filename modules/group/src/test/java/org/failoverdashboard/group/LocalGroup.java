@@ -102,7 +102,7 @@ final class LocalGroup implements AutoCloseable {
         time);
   }
 
-  private static HostPort twoPorts() {
+  static HostPort twoPorts() {
     int port = PortAllocator.shared().next();
     return PortAllocator.shared().next() == port + 1 ? new HostPort("127.0.0.1", port) : twoPorts();
   }

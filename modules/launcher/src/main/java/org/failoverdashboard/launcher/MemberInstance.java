@@ -112,10 +112,11 @@ public final class MemberInstance implements GroupMember.Instance {
                       Setting.INSTANCE_REGION.variable(),
                       files.self().region(),
                       Setting.REDIS_URL.variable(),
-                      member.redisUrl(),
+                      settings
+                          .environment()
+                          .getOrDefault(Setting.REDIS_URL.variable(), member.redisUrl()),
                       Setting.GROUP_STATUS.variable(),
                       files.status().toString()))
-              .with(settings.environment())
               .with(GroupMember.databaseVariables(member.databasePort(), secrets()));
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot start this member of the group", e);

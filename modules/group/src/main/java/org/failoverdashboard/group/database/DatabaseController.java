@@ -19,6 +19,7 @@ import org.failoverdashboard.group.domain.Heartbeat;
 import org.failoverdashboard.group.domain.MemberState;
 import org.failoverdashboard.group.domain.Position;
 import org.failoverdashboard.group.domain.Stagnation;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the local PostgreSQL its role in each epoch: it detaches, reports, and then serves or
@@ -45,6 +46,7 @@ public final class DatabaseController {
   private final Time time;
   private volatile boolean stopping;
   private int failures;
+  private DatabaseStatus.@Nullable Fork fork;
   private String error = "";
 
   /**
@@ -97,7 +99,7 @@ public final class DatabaseController {
     Position position = database.exists() && !damaged ? database.detach() : null;
     shared.publish(
         new DatabaseStatus(
-            number, position == null ? Role.UNAVAILABLE : Role.DETACHED, position, 0, error));
+            number, position == null ? Role.UNAVAILABLE : Role.DETACHED, position, 0, error, null));
     if (!await(number, () -> shared.epoch().hasPrimary())) {
       return;
     }
@@ -122,6 +124,7 @@ public final class DatabaseController {
     long number = epoch.number();
     List<String> standbys = epoch.voters().stream().filter(it -> !it.equals(shared.id())).toList();
     long marker = database.promote(number, standbys);
+    fork = database.fork();
     publish(number, Role.PROMOTED, marker);
     BooleanSupplier ended = () -> !isCurrent(number) || shared.state().switchoverTarget() != null;
     while (!standbys.isEmpty() && database.quorumLsn() < marker && !ended.getAsBoolean()) {
@@ -139,7 +142,15 @@ public final class DatabaseController {
   }
 
   private void follow(long number) throws IOException, SQLException, InterruptedException {
+    if (!await(number, this::hasSource)) {
+      return;
+    }
     database.attach(number);
+    DatabaseStatus.Fork newTimeline =
+        source().filter(it -> it.epoch() == number).map(DatabaseStatus::fork).orElse(null);
+    if (newTimeline != null) {
+      database.announce(newTimeline);
+    }
     publish(number, Role.CATCHING_UP, 0);
     database.follow(
         Rebuild.conninfo(replicationPort, shared.id())
@@ -204,7 +215,8 @@ public final class DatabaseController {
       failures = 0;
       error = "";
     }
-    shared.publish(new DatabaseStatus(number, role, null, lsn, error));
+    shared.publish(
+        new DatabaseStatus(number, role, null, lsn, error, role == Role.PROMOTED ? fork : null));
   }
 
   /** Returns false if the epoch ends first. */

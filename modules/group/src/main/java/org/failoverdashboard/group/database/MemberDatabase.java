@@ -19,6 +19,7 @@ import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
+import org.failoverdashboard.group.domain.DatabaseStatus;
 import org.failoverdashboard.group.domain.Position;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -197,6 +198,23 @@ public final class MemberDatabase {
     }
     Sql.update(session(), "insert into control_epoch values (?, now())", epoch);
     return number("select pg_current_wal_flush_lsn() - '0/0'");
+  }
+
+  DatabaseStatus.Fork fork() throws IOException, SQLException {
+    return new TimelineHistory(settings())
+        .read(
+            number(
+                "select ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint"));
+  }
+
+  /**
+   * A reload makes recovery look for new timelines. If it looks too late, streaming only starts
+   * more slowly.
+   */
+  void announce(DatabaseStatus.Fork fork) throws IOException, SQLException, InterruptedException {
+    new TimelineHistory(settings()).write(fork);
+    Sql.execute(session(), AlterSystem.RELOAD_SQL);
+    time.sleep(Duration.ofMillis(50));
   }
 
   /** Fails if the disk is full or stalled. Returns the LSN after the write. */

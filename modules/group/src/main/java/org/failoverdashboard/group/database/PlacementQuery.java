@@ -28,7 +28,7 @@ public final class PlacementQuery {
 
   private PlacementQuery() {}
 
-  /** Returns null until an instance has created the tables. */
+  /** Returns null if the database has no tables. */
   public static Heartbeat.@Nullable Placement read(DataSource database) throws SQLException {
     try (Connection connection = database.getConnection()) {
       if (Sql.one(

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param error the last failure, until it has recovered; otherwise empty
  */
 public record DatabaseStatus(
-    long epoch, Role role, @Nullable Position report, long lsn, String error) {
+    long epoch, Role role, @Nullable Position report, long lsn, String error, @Nullable Fork fork) {
+  /** The timeline that a promotion has started, with the last line of its history file. */
+  public record Fork(long timeline, String historyLine) {}
+
   public enum Role {
     STARTING,
     /** Neither writes nor receives WAL. */
@@ -26,7 +29,7 @@ public record DatabaseStatus(
   }
 
   public static DatabaseStatus of(long epoch, Role role) {
-    return new DatabaseStatus(epoch, role, null, 0, "");
+    return new DatabaseStatus(epoch, role, null, 0, "", null);
   }
 
   public boolean is(Role expected, Epoch current) {

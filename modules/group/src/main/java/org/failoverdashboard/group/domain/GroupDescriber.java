@@ -48,7 +48,8 @@ public final class GroupDescriber {
 
   private static String advice(GroupMemberStatus member) {
     return switch (member.role()) {
-      case PRIMARY, STANDBY, WAITING -> "";
+      case PRIMARY, STANDBY -> "";
+      case WAITING -> " %s is changing its role.".formatted(member.name());
       case CATCHING_UP -> " %s is catching up.".formatted(member.name());
       case FAILED -> " PostgreSQL has failed on %s; see its error.".formatted(member.name());
       case UNRESPONSIVE ->

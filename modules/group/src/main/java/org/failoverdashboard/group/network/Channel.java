@@ -12,6 +12,10 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.zip.Deflater;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.Inflater;
+import java.util.zip.InflaterInputStream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -27,10 +31,14 @@ public final class Channel implements AutoCloseable {
 
   private final Socket transport;
   private final Socket socket;
+  private InputStream input;
+  private OutputStream output;
 
   private Channel(Socket transport, Socket socket) throws IOException {
     this.transport = transport;
     this.socket = socket;
+    input = socket.getInputStream();
+    output = socket.getOutputStream();
     transport.setTcpNoDelay(true);
     setTimeout(READ_TIMEOUT);
   }
@@ -123,12 +131,24 @@ public final class Channel implements AutoCloseable {
     return read(type);
   }
 
-  InputStream input() throws IOException {
-    return socket.getInputStream();
+  /**
+   * Compresses all further data. On a new connection, the time for a WAL segment grows with its
+   * size.
+   */
+  public Channel compressed() {
+    input = new InflaterInputStream(input, new Inflater(), Tunnels.BUFFER_BYTES);
+    output =
+        new DeflaterOutputStream(
+            output, new Deflater(Deflater.BEST_SPEED), Tunnels.BUFFER_BYTES, true);
+    return this;
   }
 
-  OutputStream output() throws IOException {
-    return socket.getOutputStream();
+  InputStream input() {
+    return input;
+  }
+
+  OutputStream output() {
+    return output;
   }
 
   private void write(String... messages) throws IOException {

@@ -21,7 +21,7 @@ import org.failoverdashboard.group.domain.MemberState;
 public record PrimaryRouter(
     MemberState shared, MemberKeys keys, Tunnels tunnels, int postgresPort, int redisPort) {
   /** A connection waits this long for an election, and then for the promotion. */
-  private static final Duration HOLD_TIME = Duration.ofSeconds(3);
+  private static final Duration HOLD_TIME = Duration.ofSeconds(5);
 
   /** Ends the sessions of a lost member, which releases their locks. */
   private static final Duration PEER_TIMEOUT = Duration.ofSeconds(4);
@@ -45,7 +45,10 @@ public record PrimaryRouter(
     } else {
       tunnels.relay(
           client,
-          () -> Channel.request(keys, primary.address(), primary.keys(), service, epoch),
+          () ->
+              encoded(
+                  Channel.request(keys, primary.address(), primary.keys(), service, epoch),
+                  service),
           () ->
               isConnected(epoch, primary.id())
                   && (service != Request.REPLICATION
@@ -67,9 +70,13 @@ public record PrimaryRouter(
                 };
     shared.await(() -> permitted.getAsBoolean() || shared.epoch().number() > epoch, HOLD_TIME);
     tunnels.relay(
-        client,
+        member.equals(shared.id()) ? client : encoded(client, service),
         () -> Channel.toLoopback(service == Request.REDIS ? redisPort : postgresPort),
         permitted);
+  }
+
+  private static Channel encoded(Channel channel, Request service) {
+    return service == Request.REPLICATION ? channel.compressed() : channel;
   }
 
   private boolean isConnected(long epoch, String member) {

@@ -32,6 +32,7 @@ import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 import org.failoverdashboard.common.network.HostPort;
@@ -67,6 +68,8 @@ public final class RaftRegister implements AutoCloseable {
       PinnedKeys trusted,
       Consumer<GroupState> onCommit)
       throws IOException {
+    // Monitoring and routing must outlive a failure of Raft, such as on a full disk.
+    ExitUtils.disableSystemExit();
     groupId = RaftGroupId.valueOf(state.id());
     Parameters parameters = new Parameters();
     GrpcConfigKeys.TLS.setConf(
@@ -149,7 +152,11 @@ public final class RaftRegister implements AutoCloseable {
         await(server.submitClientRequestAsync(request)).getMessage().getContent().toStringUtf8());
   }
 
-  public void setVoters(List<Member> members) throws IOException, InterruptedException {
+  public void setVoters(List<Member> members, GroupState current)
+      throws IOException, InterruptedException {
+    // Ratis never considers a member caught up if it already has the whole log, as after a failed
+    // attempt. This entry changes nothing.
+    commit(current);
     await(
         server.setConfigurationAsync(
             new SetConfigurationRequest(

@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 /** Relays connections for as long as each is permitted. No byte that arrives later is passed on. */
 public final class Tunnels {
   private static final Logger LOG = System.getLogger(Tunnels.class.getName());
-  private static final int BUFFER_BYTES = 16_384;
+  static final int BUFFER_BYTES = 32_768;
 
   @FunctionalInterface
   public interface Connector {
@@ -59,6 +59,7 @@ public final class Tunnels {
           count >= 0 && permitted.getAsBoolean();
           count = input.read(buffer)) {
         output.write(buffer, 0, count);
+        output.flush();
       }
     } catch (IOException e) {
       LOG.log(Level.DEBUG, "A tunnel ended", e);

@@ -121,7 +121,8 @@ class GroupPlannerTest {
   }
 
   private void report(String member, long lsn) {
-    databases.put(member, new DatabaseStatus(2, Role.DETACHED, new Position(1, lsn, 1), 0, ""));
+    databases.put(
+        member, new DatabaseStatus(2, Role.DETACHED, new Position(1, lsn, 1), 0, "", null));
   }
 
   private String winner(Duration age) {

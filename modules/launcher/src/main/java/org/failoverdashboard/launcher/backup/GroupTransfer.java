@@ -12,6 +12,7 @@ import org.failoverdashboard.group.GroupMember;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.flywaydb.core.Flyway;
+import org.flywaydb.core.api.FlywayException;
 
 /**
  * Moves data into a new group through a backup, which works across PostgreSQL versions and remains
@@ -35,10 +36,9 @@ public record GroupTransfer(Path backup, DashboardServerSettings settings, Comma
   /** Loads the backup unchanged into the server at this port. */
   public void load(int port) {
     try (BackupArchive archive = BackupArchive.open(backup);
-        StagedControlDatabase target = open(port)) {
+        StagedControlDatabase target = open(port, settings, context)) {
       new BackupLoader(archive, target.dataSource()).load(_ -> {});
-      Flyway.configure().dataSource(target.dataSource()).load().migrate();
-      target.grantRuntimePrivileges();
+      migrate(port, settings, context);
     } catch (SQLException | IOException e) {
       throw new LauncherException(
           "The data cannot be copied into the group, and the installation is unchanged: "
@@ -50,12 +50,26 @@ public record GroupTransfer(Path backup, DashboardServerSettings settings, Comma
   /** Loads it as a restore does. */
   public void loadPaused(int port) {
     try (BackupArchive archive = BackupArchive.open(backup);
-        StagedControlDatabase target = open(port)) {
+        StagedControlDatabase target = open(port, settings, context)) {
       RestoreCommand.restore(archive, target, context);
     }
   }
 
-  private StagedControlDatabase open(int port) {
+  /**
+   * Creates or upgrades the schema here, because an instance in another region would need minutes
+   * for it.
+   */
+  public static void migrate(int port, DashboardServerSettings settings, CommandContext context) {
+    try (StagedControlDatabase target = open(port, settings, context)) {
+      Flyway.configure().dataSource(target.dataSource()).load().migrate();
+      target.grantRuntimePrivileges();
+    } catch (SQLException | FlywayException e) {
+      throw new LauncherException("The group's tables cannot be created: " + e.getMessage(), e);
+    }
+  }
+
+  private static StagedControlDatabase open(
+      int port, DashboardServerSettings settings, CommandContext context) {
     return StagedControlDatabase.open(
         settings.with(
             GroupMember.databaseVariables(port, InstallationSecrets.in(settings.directory()))),

@@ -46,7 +46,7 @@ final class CreateCommand extends EnrollCommand {
   @Override
   void enroll(DashboardServerSettings settings, CommandContext context)
       throws IOException, SQLException {
-    IntConsumer load = _ -> {};
+    IntConsumer load = port -> GroupTransfer.migrate(port, settings, context);
     ControlDatabaseUpgrade.run(settings, context, BinaryCache.of(ProcessUser.detect()));
     if (Files.exists(settings.directory().resolve("control"))) {
       try (ControlDatabaseHandle control = context.openControlDatabase(settings.directory())) {

@@ -17,7 +17,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.sharing.GroupMonitor;
 
 /**
- * Reads the status that the launcher writes every second, so that it is available without the
+ * Reads the status that the launcher writes twice a second, so that it is available without the
  * control database.
  */
 @SingletonBean
