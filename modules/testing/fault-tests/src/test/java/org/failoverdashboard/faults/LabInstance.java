@@ -43,6 +43,7 @@ import org.failoverdashboard.fixtures.PlaintextCipher;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.sharing.PeerViews;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.domain.ClusterMonitor;
@@ -103,6 +104,8 @@ final class LabInstance implements AutoCloseable {
             Map.entry(EventStore.class, (EventStore) (_, _) -> {}),
             Map.entry(ControlDatabase.class, control),
             Map.entry(InstanceRegistry.class, (InstanceRegistry) List::of),
+            // Test instances publish their views, but do not subscribe to those of others.
+            Map.entry(PeerViews.class, (PeerViews) List::of),
             Map.entry(MonitoringService.class, monitoring.monitors()),
             Map.entry(NodeConnections.class, monitoring.connections()),
             Map.entry(Inventory.class, inventory),
