@@ -8,7 +8,6 @@ import javax.net.ssl.TrustManagerFactory;
 import org.failoverdashboard.common.network.TrustedCertificates;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
-import org.redisson.client.codec.StringCodec;
 import org.redisson.config.BaseConfig;
 import org.redisson.config.BaseMasterSlaveServersConfig;
 import org.redisson.config.Config;
@@ -68,7 +67,7 @@ final class RedisClientFactory {
     config.setSslVerificationMode(SslVerificationMode.STRICT);
     caFile.ifPresent(file -> config.setSslTrustManagerFactory(loadTrustManagers(url, file)));
     config.setLazyInitialization(true);
-    config.setCodec(StringCodec.INSTANCE);
+    config.setCodec(new HeapStringCodec());
     config.setThreads(THREAD_COUNT);
     config.setNettyThreads(THREAD_COUNT);
     if (url.user() != null) {

@@ -9,7 +9,6 @@ import org.redisson.api.BatchOptions;
 import org.redisson.api.RBatch;
 import org.redisson.api.RScoredSortedSetAsync;
 import org.redisson.api.RedissonClient;
-import org.redisson.client.codec.StringCodec;
 
 /**
  * Defines the Redis keys and topics of the live state, and writes to them.
@@ -64,17 +63,14 @@ final class RedisKeyLayout {
     ClusterId cluster = document.view().id();
     String json = document.toJson();
     var _ =
-        batch
-            .<String>getBucket(viewKey(cluster, document.observer()), StringCodec.INSTANCE)
-            .setAsync(json, TIME_TO_LIVE);
+        batch.<String>getBucket(viewKey(cluster, document.observer())).setAsync(json, TIME_TO_LIVE);
     addInstance(batch, cluster, document.observer(), document.at());
-    var _ = batch.getTopic(CHANGES_TOPIC, StringCodec.INSTANCE).publishAsync(json);
+    var _ = batch.getTopic(CHANGES_TOPIC).publishAsync(json);
   }
 
   private static void addInstance(
       RBatch batch, ClusterId cluster, String instanceName, Instant writtenAt) {
-    RScoredSortedSetAsync<String> instances =
-        batch.getScoredSortedSet(instancesKey(cluster), StringCodec.INSTANCE);
+    RScoredSortedSetAsync<String> instances = batch.getScoredSortedSet(instancesKey(cluster));
     long cutoffMillis = writtenAt.minus(TIME_TO_LIVE).toEpochMilli();
     var _ = instances.addAsync(writtenAt.toEpochMilli(), instanceName);
     var _ = instances.removeRangeByScoreAsync(0, true, cutoffMillis, true);

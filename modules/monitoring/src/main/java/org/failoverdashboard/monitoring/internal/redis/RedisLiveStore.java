@@ -24,7 +24,6 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.jspecify.annotations.Nullable;
 import org.redisson.api.RBucket;
 import org.redisson.api.RedissonClient;
-import org.redisson.client.codec.StringCodec;
 
 /**
  * Writes cluster views to Redis on a dedicated thread, so that monitoring never waits for Redis.
@@ -96,13 +95,13 @@ public final class RedisLiveStore implements RedisHealth, PollChannel, AutoClose
   private void subscribe(Consumer<String> listener, Runnable onRemoteEdit) {
     try {
       redis
-          .getTopic(RedisKeyLayout.CHANGES_TOPIC, StringCodec.INSTANCE)
+          .getTopic(RedisKeyLayout.CHANGES_TOPIC)
           .addListener(String.class, (_, message) -> listener.accept(message));
       redis
-          .getTopic(RedisKeyLayout.POLLS_TOPIC, StringCodec.INSTANCE)
+          .getTopic(RedisKeyLayout.POLLS_TOPIC)
           .addListener(String.class, (_, message) -> pollListener.accept(message));
       redis
-          .getTopic(RedisKeyLayout.INVENTORY_TOPIC, StringCodec.INSTANCE)
+          .getTopic(RedisKeyLayout.INVENTORY_TOPIC)
           .addListener(
               String.class,
               (_, editingInstance) -> {
@@ -173,7 +172,7 @@ public final class RedisLiveStore implements RedisHealth, PollChannel, AutoClose
 
   private void publish(String topic, String message) {
     try {
-      redis.getTopic(topic, StringCodec.INSTANCE).publish(message);
+      redis.getTopic(topic).publish(message);
     } catch (RuntimeException failure) {
       LOG.log(Level.DEBUG, "Cannot publish to " + topic, failure);
     }
@@ -202,7 +201,7 @@ public final class RedisLiveStore implements RedisHealth, PollChannel, AutoClose
    */
   private boolean ping() {
     try {
-      RBucket<String> bucket = redis.getBucket("failover:ping", StringCodec.INSTANCE);
+      RBucket<String> bucket = redis.getBucket("failover:ping");
       Future<?> response =
           connected
               ? bucket.isExistsAsync()

@@ -1,11 +1,16 @@
 package org.failoverdashboard.monitoring.internal.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +45,7 @@ import org.redisson.api.RTopic;
 import org.redisson.api.RedissonClient;
 import org.redisson.api.redisnode.RedisNode.InfoSection;
 import org.redisson.api.redisnode.RedisNodes;
+import org.redisson.client.RedisException;
 import org.redisson.client.codec.StringCodec;
 
 /** Tests state sharing against a real Redis server, including outages. */
@@ -144,6 +150,35 @@ class RedisLiveStoreIT {
         .isBetween(1L, Duration.ofMinutes(1).toMillis());
     redis.kill();
     assertThat(localCounters.addAll(Map.of("jane", 1), Duration.ofMinutes(1))).isEmpty();
+  }
+
+  @Test
+  void failedWritesRetainNoDirectMemory() {
+    SharedViewMessage message =
+        SharedViewMessage.create(
+            "scene",
+            monitoring.view(),
+            observationScenario.observations(),
+            time.nanoTime(),
+            time.now());
+    List<SharedViewMessage> batch = Collections.nCopies(500, message);
+    var allocator = ((ByteBufAllocatorMetricProvider) ByteBufAllocator.DEFAULT).metric();
+    redis.start();
+    await(store::available);
+    RedisKeyLayout.write(client, List.of(message));
+    redis.kill();
+
+    List<Long> usedBytes = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      assertThatThrownBy(() -> RedisKeyLayout.write(client, batch))
+          .isInstanceOf(RedisException.class);
+      usedBytes.add(allocator.usedDirectMemory());
+    }
+
+    // The allocator keeps the memory of the first batches for reuse.
+    assertThat(usedBytes.getLast() - usedBytes.get(3))
+        .as("growth in %s", usedBytes)
+        .isLessThan(4L * batch.size() * message.toJson().length());
   }
 
   @Test
