@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.common.threads.ManagedThreads;
 import org.failoverdashboard.failover.api.InstanceProgress;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
@@ -42,7 +43,10 @@ import org.jspecify.annotations.Nullable;
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
 @TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
-@ManagedThreadFactoryDefinition(name = HaproxyAgent.THREAD_FACTORY_NAME, virtual = true)
+@ManagedThreadFactoryDefinition(
+    name = HaproxyAgent.THREAD_FACTORY_NAME,
+    context = ManagedThreads.CONTEXT,
+    virtual = true)
 public class HaproxyAgent {
   static final String THREAD_FACTORY_NAME = "java:app/concurrent/haproxy-agent";
 

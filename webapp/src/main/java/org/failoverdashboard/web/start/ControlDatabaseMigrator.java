@@ -29,6 +29,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabase.ControlDatabaseReady;
 import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.common.threads.ManagedThreads;
 import org.failoverdashboard.common.time.Backoff;
 import org.failoverdashboard.common.time.Time;
 import org.flywaydb.core.Flyway;
@@ -46,7 +47,9 @@ import org.jspecify.annotations.Nullable;
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
 @TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
-@ManagedThreadFactoryDefinition(name = ControlDatabaseMigrator.THREAD_FACTORY_NAME)
+@ManagedThreadFactoryDefinition(
+    name = ControlDatabaseMigrator.THREAD_FACTORY_NAME,
+    context = ManagedThreads.CONTEXT)
 public class ControlDatabaseMigrator {
   static final String THREAD_FACTORY_NAME = "java:app/concurrent/migration";
 

@@ -9,6 +9,7 @@ import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.inject.Inject;
 import jakarta.transaction.UserTransaction;
+import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,8 @@ import org.failoverdashboard.access.api.TokenSigningKey;
 import org.failoverdashboard.access.api.TokenSigningKeys;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.Transactions;
+import org.failoverdashboard.common.threads.ManagedThreads;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.history.api.StandaloneHistory;
@@ -58,6 +61,7 @@ class ContainerIT {
   private static final InventoryEditor.Options WRITE_OPTIONS =
       new InventoryEditor.Options(false, false);
   private static final int EDIT_COUNT = 400;
+  private static final int POOL_SIZE = 20;
   private static final Actor EDITOR = Actor.person("editor");
 
   @Inject private Inventory inventory;
@@ -75,6 +79,12 @@ class ContainerIT {
   /** A bean that is first used on an unmanaged thread gets no resources injected. */
   @Resource(lookup = "java:comp/DefaultManagedThreadFactory")
   private ManagedThreadFactory threads;
+
+  @Resource(lookup = ManagedThreads.PLATFORM)
+  private ManagedThreadFactory platformThreads;
+
+  @Resource(lookup = ManagedThreads.VIRTUAL)
+  private ManagedThreadFactory virtualThreads;
 
   @Resource(lookup = "jdbc/control")
   private DataSource database;
@@ -232,6 +242,31 @@ class ContainerIT {
     transaction.rollback();
 
     assertThat(storedValues("region", "code")).doesNotContain("undone");
+  }
+
+  @Test
+  void connectionsLostInTransactionsDoNotExhaustThePool() throws Exception {
+    for (ManagedThreadFactory factory : List.of(platformThreads, virtualThreads)) {
+      try (ExecutorService worker = Executors.newSingleThreadExecutor(factory)) {
+        for (int i = 0; i <= POOL_SIZE; i++) {
+          // Periodic tasks alternate between JTA and JDBC transactions on one thread.
+          worker.submit(this::signIn).get();
+          worker.submit(this::loseConnectionInTransaction).get();
+        }
+      }
+    }
+  }
+
+  private void loseConnectionInTransaction() {
+    assertThatThrownBy(() ->
+            Transactions.run(
+                unsharedDataSource,
+                connection -> {
+                  try (Statement statement = connection.createStatement()) {
+                    statement.execute("select pg_terminate_backend(pg_backend_pid())");
+                  }
+                }))
+        .hasMessageContaining("terminating connection");
   }
 
   @Test

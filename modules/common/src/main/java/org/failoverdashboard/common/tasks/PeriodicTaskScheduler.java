@@ -13,6 +13,7 @@ import jakarta.ejb.TimerConfig;
 import jakarta.ejb.TimerService;
 import jakarta.ejb.TransactionAttribute;
 import jakarta.ejb.TransactionAttributeType;
+import jakarta.enterprise.concurrent.ContextServiceDefinition;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.concurrent.ManagedThreadFactoryDefinition;
 import jakarta.enterprise.event.Event;
@@ -40,8 +41,15 @@ import org.failoverdashboard.common.time.Time;
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
 @TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
-@ManagedThreadFactoryDefinition(name = ManagedThreads.PLATFORM)
-@ManagedThreadFactoryDefinition(name = ManagedThreads.VIRTUAL, virtual = true)
+@ContextServiceDefinition(
+    name = ManagedThreads.CONTEXT,
+    cleared = {},
+    unchanged = ContextServiceDefinition.TRANSACTION)
+@ManagedThreadFactoryDefinition(name = ManagedThreads.PLATFORM, context = ManagedThreads.CONTEXT)
+@ManagedThreadFactoryDefinition(
+    name = ManagedThreads.VIRTUAL,
+    context = ManagedThreads.CONTEXT,
+    virtual = true)
 public class PeriodicTaskScheduler {
   /** Short, because a running failover may already have used most of Liberty's stop timeout. */
   private static final long STOP_TIMEOUT_MILLIS = 1_000;

@@ -15,6 +15,7 @@ import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.failoverdashboard.common.threads.ManagedThreads;
 import org.failoverdashboard.history.internal.events.EventWriter;
 import org.failoverdashboard.history.internal.samples.SampleWriter;
 
@@ -31,6 +32,7 @@ import org.failoverdashboard.history.internal.samples.SampleWriter;
 // Where the cores are busy they give way to a failover (jvm.options, ThreadPriorityPolicy).
 @ManagedThreadFactoryDefinition(
     name = HistoryWriterLifecycle.THREAD_FACTORY_NAME,
+    context = ManagedThreads.CONTEXT,
     priority = Thread.MIN_PRIORITY)
 public class HistoryWriterLifecycle {
   static final String THREAD_FACTORY_NAME = "java:app/concurrent/history";
