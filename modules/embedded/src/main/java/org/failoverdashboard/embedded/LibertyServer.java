@@ -1,8 +1,6 @@
 package org.failoverdashboard.embedded;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -20,11 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32;
-import java.util.zip.CheckedInputStream;
 import org.failoverdashboard.common.ExitCodes;
 import org.failoverdashboard.common.network.BoundedHttpClient;
-import org.failoverdashboard.common.secrets.CertificateFiles;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
@@ -50,11 +45,6 @@ public final class LibertyServer implements AutoCloseable {
   private static final Pattern DATABASE_FAILURE_PATTERN =
       Pattern.compile("Control database FAILED: (.*?)(?:\",\"|$)", Pattern.MULTILINE);
 
-  /** Names the build that the caches beside it are of. */
-  private static final String CACHED_BUILD_FILE = "cached-build";
-
-  private static final String CONFIG_FILE = "server.xml";
-
   /** Every address, as Liberty, IPv4 and IPv6 write it. */
   private static final Pattern WILDCARD_HOST_PATTERN = Pattern.compile("[*0.:\\[\\]]+");
 
@@ -67,15 +57,14 @@ public final class LibertyServer implements AutoCloseable {
   }
 
   private final LibertySettings settings;
+  private final LibertyFiles files;
   private final Time time;
   private volatile @Nullable ChildProcess process;
   private boolean stopRequested;
 
-  /** The one that was started: an upgrade replaces its files while it runs. */
-  private String buildChecksum = "";
-
   public LibertyServer(LibertySettings settings, Time time) {
     this.settings = settings;
+    this.files = new LibertyFiles(settings);
     this.time = time;
   }
 
@@ -180,39 +169,7 @@ public final class LibertyServer implements AutoCloseable {
     checkPorts(settings.environment(), settings.httpPort(), settings.httpsPort());
     Files.createDirectories(settings.outputDirectory());
     Files.deleteIfExists(log());
-    linkAdminConfiguration();
-    importCertificate();
-    buildChecksum = computeBuildChecksum();
-    dropOldCaches();
-  }
-
-  /** Otherwise Liberty would serve a self-signed certificate until the application has started. */
-  private void importCertificate() {
-    String certificates = variable(Setting.HTTPS_CERTIFICATE_FILE);
-    String key = variable(Setting.HTTPS_KEY_FILE);
-    if (certificates.isEmpty() || key.isEmpty()) {
-      return;
-    }
-    String configuredStore = variable(Setting.KEYSTORE_FILE);
-    Path store =
-        settings
-            .serverOutput()
-            .resolve("resources/security")
-            .resolve(configuredStore.isEmpty() ? "key.p12" : configuredStore);
-    try {
-      new CertificateFiles(
-              Path.of(certificates),
-              Path.of(key),
-              store,
-              Setting.KEYSTORE_PASSWORD.read(String.class, settings.environment()))
-          .updateKeyStore();
-    } catch (IOException invalidFiles) {
-      // Failover must start regardless. The application retries the import and logs the cause.
-    }
-  }
-
-  private String variable(Setting setting) {
-    return settings.environment().getOrDefault(setting.variable(), "").strip();
+    files.prepare();
   }
 
   /**
@@ -351,7 +308,7 @@ public final class LibertyServer implements AutoCloseable {
     }
     child.signal(Signal.TERM);
     if (child.awaitExit(STOP_TIMEOUT)) {
-      recordCachedBuild();
+      files.recordCachedBuild();
     } else {
       child.killTree();
     }
@@ -368,38 +325,6 @@ public final class LibertyServer implements AutoCloseable {
   @Override
   public void close() {
     stop();
-  }
-
-  /**
-   * Liberty caches what it finds out about itself and about the application's libraries, which
-   * saves seconds at the next start. But it knows a library by size and time, and would start that
-   * of another build; and what it was writing when it was killed may be half. So caches count after
-   * an orderly end, for the same build.
-   */
-  private void dropOldCaches() throws IOException {
-    Path buildMarker = settings.outputDirectory().resolve(CACHED_BUILD_FILE);
-    if (!Files.exists(buildMarker) || !Files.readString(buildMarker).equals(buildChecksum)) {
-      BinaryCache.deleteTree(settings.serverOutput().resolve("workarea"));
-    }
-    Files.deleteIfExists(buildMarker);
-  }
-
-  private void recordCachedBuild() {
-    try {
-      Files.writeString(settings.outputDirectory().resolve(CACHED_BUILD_FILE), buildChecksum);
-    } catch (IOException e) {
-      // The next start makes them anew.
-    }
-  }
-
-  /** A checksum of the application's files and their places: another one means another build. */
-  private String computeBuildChecksum() throws IOException {
-    CRC32 checksum = new CRC32();
-    Path warFile = settings.serverDirectory().resolve("apps/failover.war");
-    try (InputStream warStream = new CheckedInputStream(Files.newInputStream(warFile), checksum)) {
-      warStream.transferTo(OutputStream.nullOutputStream());
-    }
-    return settings.home() + " " + Long.toHexString(checksum.getValue());
   }
 
   private List<String> launchCommand() {
@@ -461,57 +386,6 @@ public final class LibertyServer implements AutoCloseable {
     // MicroProfile JWT fetches the token signing keys from the server itself.
     environment.put("JWKS_HOST", uri().getHost());
     return environment;
-  }
-
-  /**
-   * Links the administrator's configuration into the server directory. Admin Center shows only
-   * files below known locations and cannot create files, so an editable file is provided.
-   */
-  private void linkAdminConfiguration() throws IOException {
-    Path outputDirectory = settings.serverOutput();
-    Path defaultConfig = settings.serverDirectory().resolve("liberty-config");
-    Path adminCenterConfig = outputDirectory.resolve("admin-center.xml");
-    Path configLink = outputDirectory.resolve("conf");
-    Files.createDirectories(outputDirectory);
-    Files.deleteIfExists(adminCenterConfig);
-    Files.deleteIfExists(configLink);
-    boolean adminCenterEnabled =
-        !settings.environment().getOrDefault("FAILOVER_ADMIN_CENTER_PASSWORD", "").isBlank();
-    if (adminCenterEnabled) {
-      Files.copy(defaultConfig.resolve("admin-center.xml"), adminCenterConfig);
-    }
-    String configDirectory = settings.environment().getOrDefault("FAILOVER_CONF", "");
-    if (configDirectory.isBlank()) {
-      return;
-    }
-    Path adminConfig = ownSettings(Path.of(configDirectory), settings.outputDirectory());
-    if (adminCenterEnabled && !Files.exists(adminConfig)) {
-      adminConfig = copyDefaultConfig(defaultConfig.resolve("own-settings.xml"), adminConfig);
-    }
-    Files.createSymbolicLink(configLink, adminConfig.toAbsolutePath().getParent());
-  }
-
-  /**
-   * Returns the configuration file that Admin Center edits. It is in the output directory if the
-   * configuration directory is read-only, as in a Debian package or a container.
-   */
-  public static Path ownSettings(Path conf, Path outputDirectory) {
-    Path adminConfig = conf.resolve(CONFIG_FILE);
-    Path fallbackConfig = outputDirectory.resolve("conf").resolve(CONFIG_FILE);
-    return !Files.exists(adminConfig) && Files.exists(fallbackConfig)
-        ? fallbackConfig
-        : adminConfig;
-  }
-
-  private Path copyDefaultConfig(Path defaultConfig, Path adminConfig) throws IOException {
-    try {
-      Files.createDirectories(adminConfig.toAbsolutePath().getParent());
-      return Files.copy(defaultConfig, adminConfig);
-    } catch (IOException e) {
-      Path fallbackConfig = settings.outputDirectory().resolve("conf").resolve(CONFIG_FILE);
-      Files.createDirectories(fallbackConfig.getParent());
-      return Files.copy(defaultConfig, fallbackConfig);
-    }
   }
 
   /** Each is free before the other is opened, and Liberty goes on with the first alone. */

@@ -20,7 +20,7 @@ import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.text.NameSuggestions;
 import org.failoverdashboard.embedded.ControlDatabaseHosts;
-import org.failoverdashboard.embedded.LibertyServer;
+import org.failoverdashboard.embedded.LibertyFiles;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.jspecify.annotations.Nullable;
 import org.w3c.dom.Element;
@@ -97,7 +97,7 @@ final class SettingsLoader {
       settings.put(DATA_VARIABLE, arguments.get(dataArgumentIndex));
     }
     Path dataDir = Path.of(settings.getOrDefault(DATA_VARIABLE, home.resolve("data").toString()));
-    Path adminCenterFile = LibertyServer.ownSettings(confDirectory, dataDir.resolve("liberty"));
+    Path adminCenterFile = LibertyFiles.ownSettings(confDirectory, dataDir.resolve("liberty"));
     if (!(unprivileged && isUnreadable(adminCenterFile))) {
       settings.putAll(SettingAliases.resolve(readAdminCenterSettings(adminCenterFile)));
     }
