@@ -2278,8 +2278,8 @@ rejoin() {
 
 if (return 0 2>/dev/null); then return; fi # failover-host.sh and the tests load the functions
 
-if [ "$*" = --version ]; then echo "Failover Dashboard $product_version"; exit; fi
 protect_shared_memory
+if [ "$*" = --version ]; then echo "Failover Dashboard $product_version"; exit; fi
 parse_arguments "$@"
 find_server
 if [ -z "$dry_run" ]; then
