@@ -33,9 +33,9 @@ public class FormNonceFilter extends HttpFilter {
           "not-our-form",
           HttpServletResponse.SC_BAD_REQUEST,
           "Invalid form submission",
-          "jakarta.faces.ViewState or primefaces.nonce is missing or invalid. Nothing"
-              + " was changed. Reload the page and submit the form again. API clients should"
-              + " use /api/v1.");
+          "jakarta.faces.ViewState or primefaces.nonce is missing or invalid, or the request uses"
+              + " Faces Ajax. Nothing was changed. Reload the page and submit the form again. API"
+              + " clients should use /api/v1.");
 
   @Inject private transient ProblemWriter problems;
 
