@@ -12,7 +12,8 @@ public enum ReleaseFixture {
   FIRST("87f18fa"),
   SECOND("e3d2d028"),
   THIRD("903823a6"),
-  FOURTH("87502c18");
+  FOURTH("87502c18"),
+  FIFTH("103d512a");
 
   private final String commit;
 
