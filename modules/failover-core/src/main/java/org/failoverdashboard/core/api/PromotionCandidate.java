@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param blockedBy why it must not be promoted; null if it is eligible
  * @param heldUpBy a clause that says what would delay its promotion; null if nothing is known
  * @param drawback its most harmful readiness finding; null if it has none
+ * @param inPrimaryRegion whether it is in the region of the primary that it would replace
  */
 public record PromotionCandidate(
     Node node,
@@ -20,7 +21,7 @@ public record PromotionCandidate(
     boolean synchronous,
     @Nullable String blockedBy,
     @Nullable String heldUpBy,
-    @Nullable Drawback drawback) {
+    @Nullable Drawback drawback, boolean inPrimaryRegion) {
   /** Returns 0 without a drawback, and a higher number for a more harmful one. */
   public int harmRank() {
     return drawback == null ? 0 : drawback.harm().ordinal() + 1;
@@ -33,6 +34,6 @@ public record PromotionCandidate(
   /** Returns a copy that is ineligible for the given reason, or eligible if the reason is null. */
   public PromotionCandidate withBlocker(@Nullable String reason) {
     return new PromotionCandidate(
-        node, position, timeline, synchronous, reason, heldUpBy, drawback);
+        node, position, timeline, synchronous, reason, heldUpBy, drawback, inPrimaryRegion);
   }
 }

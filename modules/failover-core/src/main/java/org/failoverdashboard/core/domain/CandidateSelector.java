@@ -28,8 +28,7 @@ public final class CandidateSelector {
   private CandidateSelector() {}
 
   /**
-   * Returns all standbys, eligible ones first. They are ranked by WAL position, absence of recovery
-   * delays, readiness findings, synchronous status and {@link #preferenceOrder}.
+   * Returns all standbys, eligible ones first. They are ranked by WAL position, then by {@link #rankingWithEqualWal}.
    *
    * @param positions the known positions; a standby without one is ineligible
    */
@@ -99,7 +98,7 @@ public final class CandidateSelector {
         preFailoverTopology.drawbacks().stream()
             .filter(it -> it.node().equals(node.name()))
             .findFirst()
-            .orElse(null));
+            .orElse(null), isInPrimaryRegion(preFailoverTopology, node));
   }
 
   private static @Nullable String ineligibilityReason(
@@ -140,8 +139,11 @@ public final class CandidateSelector {
   private static boolean isRegionAllowed(PreFailoverTopology preFailoverTopology, Node node) {
     ManualFailoverRequest failoverRequest = preFailoverTopology.order();
     boolean isTarget = failoverRequest != null && node.id().equals(failoverRequest.target());
-    return isTarget
-        || preFailoverTopology
+    return isTarget || isInPrimaryRegion(preFailoverTopology, node);
+  }
+
+  private static boolean isInPrimaryRegion(PreFailoverTopology preFailoverTopology, Node node) {
+    return preFailoverTopology
             .cluster()
             .node(preFailoverTopology.oldPrimary())
             .filter(oldPrimary -> oldPrimary.region().equals(node.region()))
@@ -183,11 +185,17 @@ public final class CandidateSelector {
   private static Comparator<PromotionCandidate> candidateRanking(Policy policy) {
     return Comparator.comparing(PromotionCandidate::eligible)
         .thenComparing(PromotionCandidate::position)
-        .thenComparing(candidate -> candidate.heldUpBy() == null)
-        .thenComparingInt(candidate -> -candidate.harmRank())
-        .thenComparing(PromotionCandidate::synchronous)
         .reversed()
+        .thenComparing(rankingWithEqualWal(policy));
+  }
+
+  /** Also ranks switchover targets, which receive all WAL before their promotion. */
+  static Comparator<PromotionCandidate> rankingWithEqualWal(Policy policy) {
+    return Comparator.comparing((PromotionCandidate candidate) -> candidate.heldUpBy() != null)
+        .thenComparingInt(PromotionCandidate::harmRank)
         .thenComparing(preferenceOrder(policy))
+        .thenComparing(candidate -> !candidate.inPrimaryRegion())
+        .thenComparing(candidate -> !candidate.synchronous())
         .thenComparing(candidate -> candidate.node().name());
   }
 
@@ -233,9 +241,6 @@ public final class CandidateSelector {
     if (drawback != null && runnerUp.harmRank() > bestCandidate.harmRank()) {
       return "%s has the readiness finding %s.".formatted(runnerUpName, drawback.check());
     }
-    if (bestCandidate.synchronous() != runnerUp.synchronous()) {
-      return "It is synchronous, and %s is not.".formatted(runnerUpName);
-    }
     String tieMessage = "It holds as much as " + runnerUpName;
     if (isInClosedRegion(runnerUp) && !isInClosedRegion(bestCandidate)) {
       return tieMessage + ", and " + runnerUp.node().region() + " is closed.";
@@ -243,9 +248,15 @@ public final class CandidateSelector {
     if (regionRank(policy, bestCandidate.node()) != regionRank(policy, runnerUp.node())) {
       return tieMessage + ", and the policy prefers " + bestCandidate.node().region() + ".";
     }
-    return bestCandidate.node().priority() == runnerUp.node().priority()
+    if (bestCandidate.node().priority() != runnerUp.node().priority()) {
+      return tieMessage + ", and has the higher priority.";
+    }
+    if (bestCandidate.inPrimaryRegion() != runnerUp.inPrimaryRegion()) {
+      return tieMessage + ", and is in the primary's region.";
+    }
+    return bestCandidate.synchronous() == runnerUp.synchronous()
         ? tieMessage + ", and no preference is configured: set region_order or node priorities."
-        : tieMessage + ", and has the higher priority.";
+        : "It is synchronous, and %s is not.".formatted(runnerUpName);
   }
 
   /**

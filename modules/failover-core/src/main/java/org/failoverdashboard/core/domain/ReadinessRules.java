@@ -89,7 +89,7 @@ public final class ReadinessRules {
         candidate.synchronous(),
         candidate.blockedBy(),
         candidate.heldUpBy(),
-        candidate.drawback());
+        candidate.drawback(), candidate.inPrimaryRegion());
   }
 
   private static Set<NodeId> standbyIds(DecisionSnapshot snapshot, Predicate<Node> filter) {

@@ -192,17 +192,6 @@ public final class SwitchoverTargets {
 
   private static Comparator<PromotionCandidate> preferenceOrder(Policy policy) {
     return Comparator.comparing(PromotionCandidate::eligible)
-        .thenComparing(candidate -> candidate.heldUpBy() == null)
-        .thenComparingInt(candidate -> -candidate.harmRank())
-        .thenComparing(PromotionCandidate::synchronous)
-        .reversed()
-        .thenComparing(candidate -> regionRank(policy, candidate.node()))
-        .thenComparing(candidate -> -candidate.node().priority())
-        .thenComparing(candidate -> candidate.node().name());
-  }
-
-  private static int regionRank(Policy policy, Node node) {
-    int rank = policy.regionOrder().indexOf(node.region());
-    return rank < 0 ? Integer.MAX_VALUE : rank;
+        .reversed().thenComparing(CandidateSelector.rankingWithEqualWal(policy));
   }
 }

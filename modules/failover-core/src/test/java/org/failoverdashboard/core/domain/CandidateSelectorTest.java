@@ -52,6 +52,18 @@ class CandidateSelectorTest {
   }
 
   @Test
+  void prefersPrimaryRegionToSynchronousStatusOnTie() {
+    cluster.region("gamma", "region-alpha").standbyNames("beta");
+    StandbyPosition local = cluster.standbyPosition("gamma", 900);
+
+    assertThat(rankingReason(cluster.standbyPosition("beta", 900), local))
+        .isEqualTo("It holds as much as beta, and is in the primary's region.");
+    assertThat(rankedNames(cluster.standbyPosition("beta", 901), local)).startsWith("beta");
+    cluster.regionOrder("region-beta");
+    assertThat(rankedNames(cluster.standbyPosition("beta", 900), local)).startsWith("beta");
+  }
+
+  @Test
   void breaksFinalTieByName() {
     cluster.inventoryOrder("gamma", "beta", "alpha");
 
@@ -112,7 +124,7 @@ class CandidateSelectorTest {
             rankingReason(
                 cluster.standbyPosition("beta", 916), cluster.standbyPosition("gamma", 900)))
         .isEqualTo("It holds 16 B more than gamma, which is preferred.");
-    cluster.regionOrder("region-gamma").priority("gamma", 0);
+    cluster.regionOrder().priority("gamma", 9);
     cluster.standbyNames("beta");
     assertThat(
             rankingReason(
