@@ -193,7 +193,7 @@ public final class ClusterDiagnoser {
           Kind.TWO_PRIMARIES, primary, unfencedPrimaryEvidence(primaryName, unfencedPrimaries));
     }
     List<NodeObservations> missingStandbys =
-        observations.others().stream().filter(node -> !WitnessSelector.isStreaming(node)).toList();
+        observations.others().stream().filter(node -> !node.replicates()).toList();
     if (!missingStandbys.isEmpty()) {
       return createDiagnosis(
           Kind.DEGRADED, primary, "not streaming: " + joinNames(missingStandbys) + suspicion);

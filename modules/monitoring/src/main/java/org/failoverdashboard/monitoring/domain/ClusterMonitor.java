@@ -62,6 +62,7 @@ public final class ClusterMonitor {
   private final ReplicationLagTracker lagTracker = new ReplicationLagTracker();
   private final LagAnalyzer lag = new LagAnalyzer();
   private final PrimaryVerifier verifier = new PrimaryVerifier();
+  private final DivergenceDetector divergence = new DivergenceDetector();
   private final ReentrantLock updateLock = new ReentrantLock();
 
   /** Written under the lock only. */
@@ -133,8 +134,13 @@ public final class ClusterMonitor {
             newObservations, observation.node(), atNanos, lsn -> lagTracker.lagOf(lsn, atNanos));
         return newObservations;
       }
+      long nowNanos = time.nanoTime();
       ClusterObservations newObservations =
-          verifier.afterProbe(observations, observation, time.nanoTime());
+          divergence.afterProbe(
+              verifier.afterProbe(observations, observation, nowNanos),
+              verifier::awaitsReplayOf,
+              observation.atNanos(),
+              nowNanos);
       if (newObservations.primaryDataReplaced()) {
         lagTracker.clear();
         lag.clear();

@@ -55,7 +55,7 @@ public final class NodeViewFactory {
             .rejoinFailure(node)
             .map(cause -> judged.detail() + "; the rejoin failed: " + cause)
             .orElse(judged.detail()),
-        state.map(ServerState::timeline).orElse(null),
+        state.map(it -> it.hasDiverged() ? it.provenTimeline() : it.timeline()).orElse(null),
         state.map(ServerState::position).orElse(null),
         state.map(ServerState::replayed).orElse(null),
         sender(cluster, observed),
@@ -155,7 +155,7 @@ public final class NodeViewFactory {
       ServerState state,
       Optional<Duration> lagTime) {
     ServerState.Receiver receiver = state.receiver();
-    if (receiver == null || !receiver.streaming()) {
+    if (receiver == null || !state.replicates()) {
       return new Judged(NodeState.DISCONNECTED, describeDisconnection(cluster, observed, state));
     }
     String outdatedUpstreamNote = describeOutdatedUpstream(cluster, receiver).orElse(null);
@@ -213,10 +213,16 @@ public final class NodeViewFactory {
       return "receives no WAL: it diverged from the primary on timeline %d at %s"
           .formatted(fork.timeline(), fork.at());
     }
+    if (state.hasDiverged()) {
+      return "replays no WAL: it diverged from the primary at or before " + state.replayed();
+    }
     if (!state.hasUpstream()) {
       return "receives no WAL: its primary_conninfo is empty" + describeReplayDelay(state);
     }
     ServerState.Receiver receiver = state.receiver();
+    if (receiver != null && receiver.streaming()) {
+      return "does not replay timeline %d yet".formatted(state.timeline());
+    }
     return receiver != null && receiver.isConnecting()
         ? "receives no WAL yet: it is connecting"
         : "receives no WAL" + describeReplayDelay(state);

@@ -112,6 +112,10 @@ final class PrimaryVerifier {
     return reject(observations, probe, kind, rejectionReason, deliberateReplacement || !restarted);
   }
 
+  boolean awaitsReplayOf(NodeId standby) {
+    return replayVerifier.isPending(standby);
+  }
+
   private void trackReplication(ServerState state, boolean restarted) {
     if (restarted) {
       replicatedPosition = Lsn.ZERO;
@@ -205,6 +209,7 @@ final class PrimaryVerifier {
     }
     unmetRequirements =
         standbys.stream()
+            .filter(node -> lastState(node).hasProvenHistory())
             .map(node -> {
               Lsn held = node.highestPosition().max(lastState(node).replayed());
               Lsn replicated =
@@ -261,6 +266,7 @@ final class PrimaryVerifier {
     rejectedStartTime = state.startedAt();
     unmetRequirements =
         standbys.stream()
+            .filter(node -> lastState(node).hasProvenHistory())
             .map(node -> {
               Lsn standbyLsn = node.highestPosition().max(lastState(node).replayed());
               return new Required(

@@ -71,7 +71,10 @@ final class ReplayVerifier {
       return Optional.empty();
     }
     List<NodeObservations> nodes =
-        observations.others().stream().filter(it -> !it.node().maintenance()).toList();
+        observations.others().stream()
+            .filter(it -> !it.node().maintenance())
+            .filter(it -> it.lastKnown().filter(ServerState::hasDiverged).isEmpty())
+            .toList();
     pending.keySet().retainAll(nodes.stream().map(it -> it.node().id()).toList());
     for (NodeObservations node : nodes) {
       Standby standby = pending.get(node.node().id());
@@ -83,6 +86,7 @@ final class ReplayVerifier {
               .filter(it ->
                   node.respondedSince(startNanos) && it.inRecovery() && it.timeline() == timeline)
               .filter(it -> it.systemIdentifier().equals(primary.systemIdentifier()))
+              .filter(ServerState::hasProvenHistory)
               .orElse(null);
       standby.trackStall(node, state, nowNanos);
       if (state != null
@@ -107,6 +111,10 @@ final class ReplayVerifier {
             .findFirst();
     rejected = rejection.isPresent();
     return rejection;
+  }
+
+  boolean isPending(NodeId standby) {
+    return pending.containsKey(standby);
   }
 
   boolean hasRejected() {

@@ -162,7 +162,7 @@ public final class WriteStallDetector {
         .flatMap(node ->
             node
                 .current()
-                .filter(state -> state.inRecovery() && !isStreaming(state))
+                .filter(state -> state.inRecovery() && !state.replicates())
                 .map(state ->
                     "; "
                         + node.node().name()
@@ -170,9 +170,5 @@ public final class WriteStallDetector {
                         + NodeViewFactory.describeDisconnection(cluster, node, state))
                 .stream())
         .collect(Collectors.joining());
-  }
-
-  private static boolean isStreaming(ServerState standby) {
-    return standby.receiver() != null && standby.receiver().streaming();
   }
 }

@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.RecoveryConflicts;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
+import org.failoverdashboard.monitoring.api.observations.TimelineProof;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +119,10 @@ final class NodeProbe {
 
   /** Probes the server, and retries once if it left recovery during the probe. */
   ServerState read(Connection connection) throws SQLException {
+    return RecoveryConflicts.retry(connection, () -> readInAnyRole(connection));
+  }
+
+  private ServerState readInAnyRole(Connection connection) throws SQLException {
     Known known = servers.getOrDefault(connection, Known.INITIAL);
     try {
       ServerState state = readStateOnce(connection, known);
@@ -207,17 +213,26 @@ final class NodeProbe {
         row.getObject(18, OffsetDateTime.class).toInstant(),
         roundTrip,
         inRecovery || before == null ? row.getString(23) : before.receiverName(),
-        inRecovery
-            ? ReplayProgress.of(
-                    receiveLsn == null ? null : Lsn.parse(receiveLsn),
-                    replayLsn,
-                    row.getString(24),
-                    row.getString(25))
-                .withLastCommitAt(Sql.instantOrNull(row, "last_commit_at"))
-            : null,
+        inRecovery ? parseRecovery(row, replayLsn) : null,
         parseExemptions(row.getArray(26)),
         null,
         before == null ? parseStartPosition(row) : before.startPosition());
+  }
+
+  private static ReplayProgress parseRecovery(ResultSet row, Lsn replayed) throws SQLException {
+    Lsn received = row.getString(3) == null ? null : Lsn.parse(row.getString(3));
+    String streamStart = row.getString("stream_start");
+    String startupWait = row.getString(24);
+    return ReplayProgress.of(received, replayed, startupWait, row.getString(25))
+        .withLastCommitAt(Sql.instantOrNull(row, "last_commit_at"))
+        .withTimelineProof(
+            TimelineProof.of(
+                row.getInt(5),
+                row.getInt("recorded_timeline"),
+                received,
+                streamStart == null ? null : Lsn.parse(streamStart),
+                replayed,
+                startupWait));
   }
 
   /**

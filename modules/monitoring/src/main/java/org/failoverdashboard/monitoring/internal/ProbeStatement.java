@@ -50,7 +50,7 @@ final class ProbeStatement {
              pg_last_wal_receive_lsn()::text,
              pg_last_wal_replay_lsn()::text,
              case when s.recovering
-               then greatest({recorded}, r.received_tli, {received})
+               then greatest(s.recorded_timeline, r.received_tli, {received})
                else {timeline} end,
              r.status, r.sender_host, r.sender_port, r.received_tli,
              (extract(epoch from clock_timestamp() - r.last_msg_receipt_time) * 1000)::bigint,
@@ -75,8 +75,9 @@ final class ProbeStatement {
                  or pg_last_wal_receive_lsn() - pg_last_wal_replay_lsn() > {backlog})
                then {startup} end,
              current_setting('recovery_min_apply_delay'), null, {checkpoint},
-             pg_last_xact_replay_timestamp() as last_commit_at
-        from (select pg_is_in_recovery() as recovering) s
+             pg_last_xact_replay_timestamp() as last_commit_at,
+             s.recorded_timeline, r.receive_start_lsn::text as stream_start
+      from (select pg_is_in_recovery() as recovering, {recorded} as recorded_timeline) s
         left join pg_stat_get_wal_receiver() r
           on r.pid is not null and r.status is distinct from 'connecting'
       """;
@@ -93,7 +94,7 @@ final class ProbeStatement {
              clock_timestamp(),
              pg_postmaster_start_time(),
              current_setting('synchronous_commit'),
-             true, null, false, null, null, null, {exempt}, null, null
+             true, null, false, null, null, null, {exempt}, null, null, null, null
       """
           .replace("{timeline}", PRIMARY_TIMELINE_SQL)
           .replace("{senders}", SENDERS_SQL);

@@ -107,12 +107,7 @@ public record ClusterObservations(
     for (RejoinFailure failure : rejoinFailures) {
       if (failure.node().equals(node.id())) {
         // The stored failure is cleared up to a second after the node streams.
-        boolean streaming =
-            node(node.id())
-                .flatMap(NodeObservations::current)
-                .map(ServerState::receiver)
-                .filter(it -> it.streaming())
-                .isPresent();
+        boolean streaming = node(node.id()).filter(NodeObservations::replicates).isPresent();
         return streaming ? Optional.empty() : Optional.of(failure.cause());
       }
     }
@@ -257,7 +252,8 @@ public record ClusterObservations(
             .current()
             .filter(ServerState::inRecovery)
             .filter(state -> state.systemIdentifier().equals(primaryState.systemIdentifier()))
-            .filter(state -> state.timeline() == primaryState.timeline())
+            .filter(
+                state -> state.hasProvenHistory() && state.timeline() == primaryState.timeline())
             .filter(state -> state.position().compareTo(position) >= 0)
             .isPresent();
   }
@@ -314,6 +310,10 @@ public record ClusterObservations(
   /** Returns a copy in which the standby is known to stream from the given address. */
   public ClusterObservations withStreaming(NodeId id, HostPort from, long atNanos) {
     return mapNode(id, observed -> observed.withStreaming(from, atNanos));
+  }
+
+  public ClusterObservations withTimelineProof(NodeId id, TimelineProof proof) {
+    return mapNode(id, observed -> observed.withTimelineProof(proof));
   }
 
   /** Returns a copy with a node's timeline history. */

@@ -91,6 +91,11 @@ public record NodeObservations(
     return current().filter(state -> !state.inRecovery() && !state.readOnly()).isPresent();
   }
 
+  /** Whether the latest probe shows a standby that streams WAL which continues its own. */
+  public boolean replicates() {
+    return current().filter(ServerState::replicates).isPresent();
+  }
+
   /** Returns the server's state if the latest probe succeeded. */
   public Optional<ServerState> current() {
     return latest == null ? Optional.empty() : latest.answer();
@@ -343,6 +348,26 @@ public record NodeObservations(
     return copyWith(node, newStatus, history, rise);
   }
 
+  NodeObservations withTimelineProof(TimelineProof proof) {
+    if (lastAnswer == null) {
+      return this;
+    }
+    Observation answer = lastAnswer.withState(lastKnown().orElseThrow().withTimelineProof(proof));
+    return new NodeObservations(
+        node,
+        current().isPresent() ? answer : latest,
+        answer,
+        unusableSinceNanos,
+        lastHeard,
+        lastStreamingNanos,
+        writes,
+        history,
+        rejectedNanos,
+        rise,
+        streamingSinceNanos,
+        comeback);
+  }
+
   /** Returns a copy with the given timeline history. */
   NodeObservations withHistory(TimelineHistory newHistory) {
     return copyWith(node, writes, newHistory, rise);
@@ -372,7 +397,13 @@ public record NodeObservations(
   public Optional<WalLineage> lineage() {
     return lastKnown()
         .filter(state -> history != null && history.timeline() == state.timeline())
-        .map(state -> new WalLineage(Objects.requireNonNull(history), walEnd(state)));
+        .map(state -> lineage(Objects.requireNonNull(history), state));
+  }
+
+  private static WalLineage lineage(TimelineHistory history, ServerState state) {
+    return state.hasDiverged()
+        ? new WalLineage(history.ancestorHistory(state.provenTimeline()), state.replayed())
+        : new WalLineage(history, walEnd(state));
   }
 
   /**

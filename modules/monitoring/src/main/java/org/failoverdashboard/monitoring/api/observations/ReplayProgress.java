@@ -21,13 +21,15 @@ import org.jspecify.annotations.Nullable;
  * @param invalidWal whether it waits to fetch WAL again that it has received but could not replay
  * @param lastCommitAt {@code pg_last_xact_replay_timestamp()}, on the primary's clock; null if
  *     unknown
+ * @param timelineProof null if the control file proves the standby's timeline
  */
 public record ReplayProgress(
     boolean complete,
     Lsn held,
     @Nullable String heldUpBy,
     boolean invalidWal,
-    @Nullable Instant lastCommitAt) {
+    @Nullable Instant lastCommitAt,
+    @Nullable TimelineProof timelineProof) {
   /** SQL for a process's wait event in {@code pg_stat_get_activity}. */
   public static final String WAIT_EVENT_SQL = "coalesce(wait_event_type || '/' || wait_event, '')";
 
@@ -80,7 +82,7 @@ public record ReplayProgress(
 
   /** Creates the progress of a standby whose WAL is valid. */
   public ReplayProgress(boolean complete, Lsn held, @Nullable String heldUpBy) {
-    this(complete, held, heldUpBy, false, null);
+    this(complete, held, heldUpBy, false, null, null);
   }
 
   /**
@@ -95,15 +97,24 @@ public record ReplayProgress(
     boolean localWalReplayed =
         received != null
             || END_OF_WAL_WAITS.contains(waitEvent.substring(waitEvent.indexOf('/') + 1));
-    boolean hasUnreplayedRecord =
-        !lastRecord(walEnd, replayed).equals(replayed)
-            || walEnd.bytesAheadOf(replayed) > LARGE_RECORD_BYTES;
     return new ReplayProgress(
         localWalReplayed,
         lastRecord(walEnd, replayed),
         blockingReason(waitEvent, delay, walEnd.bytesAheadOf(replayed) > LARGE_BACKLOG_BYTES),
-        hasUnreplayedRecord && waitEvent.endsWith("/RecoveryRetrieveRetryInterval"),
+        hasUnreplayedRecord(walEnd, replayed) && isRetryWait(waitEvent),
+        null,
         null);
+  }
+
+  /** False if the WAL after the replay position may be only the first part of a record. */
+  public static boolean hasUnreplayedRecord(Lsn walEnd, Lsn replayed) {
+    return !lastRecord(walEnd, replayed).equals(replayed)
+        || walEnd.bytesAheadOf(replayed) > LARGE_RECORD_BYTES;
+  }
+
+  /** Whether the startup process sleeps, because no source had further valid WAL. */
+  public static boolean isRetryWait(@Nullable String startupWait) {
+    return startupWait != null && startupWait.endsWith("/RecoveryRetrieveRetryInterval");
   }
 
   /**
@@ -112,7 +123,7 @@ public record ReplayProgress(
    * {@code XLogBackgroundFlush}). A page boundary may split a record, whose first part is discarded
    * on restart.
    */
-  static Lsn lastRecord(Lsn flushed, Lsn replayed) {
+  public static Lsn lastRecord(Lsn flushed, Lsn replayed) {
     return flushed.bytes() % WAL_PAGE_BYTES == 0 ? replayed : flushed.max(replayed);
   }
 
@@ -170,10 +181,15 @@ public record ReplayProgress(
 
   /** Returns a copy that includes a position reached earlier on the same timeline. */
   ReplayProgress withEarlierPosition(Lsn before) {
-    return new ReplayProgress(complete, held.max(before), heldUpBy, invalidWal, lastCommitAt);
+    return new ReplayProgress(
+        complete, held.max(before), heldUpBy, invalidWal, lastCommitAt, timelineProof);
   }
 
   public ReplayProgress withLastCommitAt(@Nullable Instant time) {
-    return new ReplayProgress(complete, held, heldUpBy, invalidWal, time);
+    return new ReplayProgress(complete, held, heldUpBy, invalidWal, time, timelineProof);
+  }
+
+  public ReplayProgress withTimelineProof(@Nullable TimelineProof proof) {
+    return new ReplayProgress(complete, held, heldUpBy, invalidWal, lastCommitAt, proof);
   }
 }

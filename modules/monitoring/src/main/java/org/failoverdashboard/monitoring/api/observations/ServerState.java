@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The role, WAL position and replication settings of a PostgreSQL server, read by one probe.
  *
  * @param inRecovery {@code pg_is_in_recovery()}: true on a standby
- * @param timeline the timeline that it writes or replays
+ * @param timeline the timeline that it writes, or that it has requested as a standby; see {@link
+ *     TimelineProof}
  * @param position on a primary {@code pg_current_wal_lsn()}; on a standby the later of its flush
  *     and replay positions
  * @param replayed on a standby {@code pg_last_wal_replay_lsn()}; on a primary its position
@@ -132,6 +133,38 @@ public record ServerState(
         && synchronousSenders().size() < SynchronousSetting.of(synchronousStandbyNames).needed();
   }
 
+  /** Returns null on a primary, or if the control file proves the timeline. */
+  public @Nullable TimelineProof timelineProof() {
+    return recovery == null ? null : recovery.timelineProof();
+  }
+
+  /** Whether its position counts for health, read routing, promotion and the loss estimate. */
+  public boolean hasProvenHistory() {
+    return TimelineProof.statusOf(timelineProof()).counts();
+  }
+
+  /** See {@link TimelineProof.Status#DIVERGED}. */
+  public boolean hasDiverged() {
+    return TimelineProof.statusOf(timelineProof()) == TimelineProof.Status.DIVERGED;
+  }
+
+  /** Returns the latest timeline that it is known to have written or replayed. */
+  public int provenTimeline() {
+    TimelineProof proof = timelineProof();
+    return proof == null || proof.status().counts() ? timeline : proof.recordedTimeline();
+  }
+
+  /** Whether it streams WAL that continues its own. */
+  public boolean replicates() {
+    return receiver != null && receiver.streaming() && hasProvenHistory();
+  }
+
+  ServerState withTimelineProof(@Nullable TimelineProof proof) {
+    return recovery == null
+        ? this
+        : copyWith(timeline, receiverName, recovery.withTimelineProof(proof), exempt, waitsSince);
+  }
+
   /**
    * Completes this state from the previous one.
    *
@@ -142,17 +175,26 @@ public record ServerState(
    */
   ServerState mergeWithPrevious(ServerState before) {
     boolean sameServerRun = inRecovery && before.startedAt.equals(startedAt);
-    int knownTimeline = sameServerRun ? Math.max(timeline, before.timeline) : timeline;
+    int knownTimeline = sameServerRun ? Math.max(timeline, before.provenTimeline()) : timeline;
     boolean sameHistory =
         knownTimeline <= before.timeline && before.systemIdentifier.equals(systemIdentifier);
-    Lsn previousHeldLsn = before.recovery == null ? Lsn.ZERO : before.recovery.held();
+    // A rewind discards the WAL of a diverged standby, which must not look like a loss.
+    Lsn previousHeldLsn =
+        before.recovery == null || before.hasDiverged() ? Lsn.ZERO : before.recovery.held();
     boolean expectsReceiver = inRecovery && hasUpstream;
     return copyWith(
         knownTimeline,
         (expectsReceiver && receiverName != null) || before.receiverName == null
             ? receiverName
             : before.receiverName,
-        recovery == null || !sameHistory ? recovery : recovery.withEarlierPosition(previousHeldLsn),
+        recovery == null || !sameHistory
+            ? recovery
+            : recovery
+                .withEarlierPosition(previousHeldLsn)
+                .withTimelineProof(
+                    knownTimeline > timeline
+                        ? before.timelineProof()
+                        : TimelineProof.merge(before, sameServerRun, timeline, recovery)),
         exempt == null ? before.exempt : exempt,
         synchronousSince(before));
   }

@@ -124,7 +124,7 @@ public final class SimulatedWalReceiver {
 
   /** The model keeps no highest position, and dates a commit by its arrival. */
   ReplayProgress progress() {
-    return new ReplayProgress(true, Lsn.ZERO, null, invalidWal, lastCommitAt);
+    return new ReplayProgress(true, Lsn.ZERO, null, invalidWal, lastCommitAt, null);
   }
 
   private void onAttemptFailed(int attemptId) {
