@@ -21,7 +21,8 @@ public record PromotionCandidate(
     boolean synchronous,
     @Nullable String blockedBy,
     @Nullable String heldUpBy,
-    @Nullable Drawback drawback, boolean inPrimaryRegion) {
+    @Nullable Drawback drawback,
+    boolean inPrimaryRegion) {
   /** Returns 0 without a drawback, and a higher number for a more harmful one. */
   public int harmRank() {
     return drawback == null ? 0 : drawback.harm().ordinal() + 1;

@@ -28,7 +28,8 @@ public final class CandidateSelector {
   private CandidateSelector() {}
 
   /**
-   * Returns all standbys, eligible ones first. They are ranked by WAL position, then by {@link #rankingWithEqualWal}.
+   * Returns all standbys, eligible ones first. They are ranked by WAL position, then by {@link
+   * #rankingWithEqualWal}.
    *
    * @param positions the known positions; a standby without one is ineligible
    */
@@ -98,7 +99,8 @@ public final class CandidateSelector {
         preFailoverTopology.drawbacks().stream()
             .filter(it -> it.node().equals(node.name()))
             .findFirst()
-            .orElse(null), isInPrimaryRegion(preFailoverTopology, node));
+            .orElse(null),
+        isInPrimaryRegion(preFailoverTopology, node));
   }
 
   private static @Nullable String ineligibilityReason(
@@ -116,6 +118,10 @@ public final class CandidateSelector {
     }
     if (standbyPosition == null) {
       return "is not available as a standby of this cluster";
+    }
+    if (!standbyPosition.history().counts()
+        && !TimelineDivergence.hasRequestedTarget(preFailoverTopology)) {
+      return unprovenHistoryReason(standbyPosition);
     }
     if (standbyPosition.replayPaused()) {
       return "has its replay paused";
@@ -144,10 +150,10 @@ public final class CandidateSelector {
 
   private static boolean isInPrimaryRegion(PreFailoverTopology preFailoverTopology, Node node) {
     return preFailoverTopology
-            .cluster()
-            .node(preFailoverTopology.oldPrimary())
-            .filter(oldPrimary -> oldPrimary.region().equals(node.region()))
-            .isPresent();
+        .cluster()
+        .node(preFailoverTopology.oldPrimary())
+        .filter(oldPrimary -> oldPrimary.region().equals(node.region()))
+        .isPresent();
   }
 
   /** Applies to failovers only. A switchover never targets a closed region. */
@@ -155,6 +161,14 @@ public final class CandidateSelector {
     return "is in "
         + node.region()
         + ", which is closed: select it as the target, or fail back to the region";
+  }
+
+  static String unprovenHistoryReason(StandbyPosition standby) {
+    return standby.hasDiverged()
+        ? "has diverged from the primary's history"
+        : ("is not known to replay timeline %d, so a promotion or restart could lose WAL that it has confirmed"
+                + " (start the primary again, or see \"Unproven timeline\" in docs/operations/troubleshooting.md)")
+            .formatted(standby.timeline());
   }
 
   /** Explains why a standby's position is not final or complete. */

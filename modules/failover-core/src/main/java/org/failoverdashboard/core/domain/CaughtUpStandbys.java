@@ -32,7 +32,7 @@ public final class CaughtUpStandbys {
   private static boolean isCaughtUp(NodeObservations standby, ServerState primary) {
     ServerState state = standby.current().orElse(null);
     ServerState.Receiver receiver = state == null ? null : state.receiver();
-    if (state == null || receiver == null || !receiver.streaming()) {
+    if (state == null || receiver == null || !state.replicates()) {
       return false;
     }
     List<ServerState.Sender> senders =

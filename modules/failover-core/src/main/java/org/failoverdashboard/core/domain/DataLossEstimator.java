@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * of them are known and R + W &gt; N, every acknowledged commit is on one of those R. All standbys
  * on a timeline hold a prefix of the same WAL, so the most advanced one has them all. Only its
  * promotion is guaranteed to lose no synchronous commit.
+ *
+ * <p>The position of a standby with an unproven history serves only as an upper bound of what it
+ * has confirmed.
  */
 public final class DataLossEstimator {
   static final String LOSS_RULE = "loss-not-allowed";
@@ -63,10 +66,14 @@ public final class DataLossEstimator {
     List<StandbyPosition> finalPositions =
         syncPositions.stream()
             .filter(standbyPosition ->
-                standbyPosition.complete() && !standbyPosition.node().maintenance())
+                standbyPosition.complete()
+                    && !standbyPosition.hasDiverged()
+                    && !standbyPosition.node().maintenance())
             .filter(standbyPosition -> !mayConfirmMore(preFailoverTopology, standbyPosition))
             .toList();
-    Lsn highestLsn = highestPosition(sameTimelinePositions);
+    Lsn highestLsn =
+        highestPosition(
+            sameTimelinePositions.stream().filter(it -> it.history().counts()).toList());
     int requiredCount = synchronous.needed();
     int possibleCount = synchronous.possible();
     String unknownQuorumReason = unknownQuorumReason(preFailoverTopology, synchronous);
@@ -149,6 +156,9 @@ public final class DataLossEstimator {
   }
 
   private static String unusablePositionReason(StandbyPosition standbyPosition) {
+    if (standbyPosition.hasDiverged()) {
+      return CandidateSelector.unprovenHistoryReason(standbyPosition);
+    }
     return standbyPosition.node().maintenance()
         ? "is in maintenance"
         : CandidateSelector.incompletePositionReason(standbyPosition);

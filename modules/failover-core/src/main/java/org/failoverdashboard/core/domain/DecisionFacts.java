@@ -23,6 +23,7 @@ import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
+import org.failoverdashboard.monitoring.api.observations.TimelineProof;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
@@ -147,7 +148,11 @@ public record DecisionFacts(
         snapshot.cluster(),
         primary,
         systemIdentifier(snapshot),
-        positions.stream().map(StandbyPosition::position).max(naturalOrder()).orElse(Lsn.ZERO),
+        positions.stream()
+            .filter(it -> it.history().counts())
+            .map(StandbyPosition::position)
+            .max(naturalOrder())
+            .orElse(Lsn.ZERO),
         positions.stream().map(StandbyPosition::timeline).max(naturalOrder()).orElse(0),
         SynchronousCommitConfig.UNKNOWN,
         mayLive(snapshot.observations(), snapshot.diagnosis()),
@@ -353,6 +358,7 @@ public record DecisionFacts(
             state.replayPaused(),
             replayComplete ? StandbyPosition.Extent.WHOLE : StandbyPosition.Extent.REPLAYING,
             replayProgress == null ? null : replayProgress.heldUpBy())
+        .withHistory(TimelineProof.statusOf(state.timelineProof()))
         .checkedAgainst(snapshot.observations().expectedPosition(node));
   }
 

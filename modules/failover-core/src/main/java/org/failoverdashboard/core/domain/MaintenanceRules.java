@@ -52,7 +52,7 @@ public final class MaintenanceRules {
     ServerState.Receiver receiver = state.receiver();
     boolean streaming =
         receiver != null
-            && receiver.streaming()
+            && state.replicates()
             && primaryState(observations)
                 .filter(it ->
                     it.timeline() == receiver.timeline()

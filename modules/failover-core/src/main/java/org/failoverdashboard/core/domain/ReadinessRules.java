@@ -89,7 +89,8 @@ public final class ReadinessRules {
         candidate.synchronous(),
         candidate.blockedBy(),
         candidate.heldUpBy(),
-        candidate.drawback(), candidate.inPrimaryRegion());
+        candidate.drawback(),
+        candidate.inPrimaryRegion());
   }
 
   private static Set<NodeId> standbyIds(DecisionSnapshot snapshot, Predicate<Node> filter) {

@@ -5,6 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.ConnectionString;
@@ -76,7 +77,9 @@ public record RepointCandidate(
 
   /** A cascading standby changes timeline together with its upstream. */
   private boolean isDisconnected() {
-    return hasSameSystemIdentifier() && !followsPrimary() && upstreamStandby().isEmpty();
+    return hasSameSystemIdentifier()
+        && !followsPrimary()
+        && (upstreamStandby().isEmpty() || standbyState().hasDiverged());
   }
 
   private boolean hasSameSystemIdentifier() {
@@ -85,7 +88,10 @@ public record RepointCandidate(
 
   private boolean followsPrimary() {
     Receiver receiver = standbyState().receiver();
-    return receiver != null && receiver.streaming() && receiver.timeline() >= timeline(primary);
+    return receiver != null
+        && receiver.streaming()
+        && receiver.timeline() >= timeline(primary)
+        && !standbyState().hasDiverged();
   }
 
   private boolean isFedByPrimary() {
@@ -230,8 +236,9 @@ public record RepointCandidate(
    * another promotion is left to an operator.
    */
   public boolean hasDiverged(Set<Integer> ambiguousTimelines) {
-    int standbyTimeline = standbyState().timeline();
+    int standbyTimeline = replayedTimeline();
     return standbyTimeline < timeline(primary)
+        && !ambiguousTimelines.contains(standbyState().timeline())
         && !ambiguousTimelines.contains(standbyTimeline)
         && cluster.fork(standby).filter(fork -> fork.timeline() == standbyTimeline).isPresent();
   }
@@ -242,7 +249,10 @@ public record RepointCandidate(
    * @param losslessTimelines the timelines that ended without data loss
    */
   public boolean isSafeToRebuild(Set<Integer> losslessTimelines) {
-    return losslessTimelines.contains(standbyState().timeline())
+    // The control file of a diverged standby may be several timelines behind its replay.
+    int lastTimeline = Math.max(replayedTimeline(), standbyState().timeline() - 1);
+    return IntStream.rangeClosed(replayedTimeline(), lastTimeline)
+            .allMatch(losslessTimelines::contains)
         || cluster.others().stream()
             .flatMap(node -> node.current().stream())
             .anyMatch(this::isHeldByOldPrimary);
@@ -252,8 +262,14 @@ public record RepointCandidate(
   private boolean isHeldByOldPrimary(ServerState other) {
     return !other.inRecovery()
         && other.systemIdentifier().equals(standbyState().systemIdentifier())
-        && other.timeline() == standbyState().timeline()
+        && other.timeline() == replayedTimeline()
         && other.position().compareTo(standbyState().position()) >= 0;
+  }
+
+  private int replayedTimeline() {
+    return standbyState().hasDiverged()
+        ? standbyState().provenTimeline()
+        : standbyState().timeline();
   }
 
   private ServerState standbyState() {

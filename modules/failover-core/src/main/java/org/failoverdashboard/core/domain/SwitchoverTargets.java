@@ -183,7 +183,7 @@ public final class SwitchoverTargets {
   }
 
   static boolean isStreaming(NodeObservations standby) {
-    return standby.current().map(ServerState::receiver).filter(it -> it.streaming()).isPresent();
+    return standby.replicates();
   }
 
   private static Optional<ServerState> currentState(Optional<NodeObservations> node) {
@@ -192,6 +192,7 @@ public final class SwitchoverTargets {
 
   private static Comparator<PromotionCandidate> preferenceOrder(Policy policy) {
     return Comparator.comparing(PromotionCandidate::eligible)
-        .reversed().thenComparing(CandidateSelector.rankingWithEqualWal(policy));
+        .reversed()
+        .thenComparing(CandidateSelector.rankingWithEqualWal(policy));
   }
 }

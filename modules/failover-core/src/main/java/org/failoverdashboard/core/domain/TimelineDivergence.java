@@ -8,6 +8,7 @@ import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.WalLineage;
 
 /**
@@ -44,6 +45,7 @@ public final class TimelineDivergence {
             .filter(standbyPosition ->
                 isOnLaterTimeline(preFailoverTopology, standbyPosition)
                     || (standbyPosition.timeline() == preFailoverTopology.timeline()
+                        && !isPastEarlierFork(observations, standbyPosition)
                         && findFork(observations, standbyPosition).isPresent()))
             .toList();
     if (divergedPositions.isEmpty() || hasRequestedTarget(preFailoverTopology)) {
@@ -62,6 +64,16 @@ public final class TimelineDivergence {
     return failoverRequest != null
         && failoverRequest.target() != null
         && failoverRequest.lifts(COMPETING_HISTORIES_RULE);
+  }
+
+  /** Such a standby has only requested the primary's timeline, and is still on an earlier one. */
+  private static boolean isPastEarlierFork(
+      ClusterObservations observations, StandbyPosition standby) {
+    return observations
+        .node(standby.node().id())
+        .flatMap(NodeObservations::lastKnown)
+        .filter(state -> state.hasDiverged() && state.provenTimeline() < state.timeline())
+        .isPresent();
   }
 
   private static boolean isOnLaterTimeline(

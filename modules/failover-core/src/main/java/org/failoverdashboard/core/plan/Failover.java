@@ -1,15 +1,16 @@
 package org.failoverdashboard.core.plan;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.domain.CandidateSelector;
@@ -18,15 +19,14 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes or resumes one failover: detaches the standbys, promotes the best one, verifies a write,
- * publishes it and repoints the others. The former primary is fenced in parallel. {@link
- * FailoverState} defines the sequence.
+ * Executes or resumes one failover: detaches the standbys, waits for their replay, promotes the
+ * best one, verifies a write, publishes it and repoints the others. The former primary is fenced in
+ * parallel. {@link FailoverState} defines the sequence.
  *
  * <p>Invariants: each change to a server follows an intent that was just recorded under the lease.
  * Only a standby that was detached and read after the claim is promoted. A second node is promoted
- * in the same term only if the first is dead, or was fenced while in recovery and holds nothing
- * that the second lacks. After an intent to promote, a rollback requires evidence that the
- * promotion did not and will not happen.
+ * in the same term only if the first is dead. After an intent to promote, a rollback requires
+ * evidence that the promotion did not and will not happen.
  */
 public final class Failover {
   /** The rule ID for a failover that ends because another tool manages the cluster. */
@@ -34,17 +34,6 @@ public final class Failover {
 
   /** The rule ID for a failover that ends because the former primary has returned. */
   public static final String PRIMARY_BACK_RULE = "primary-back";
-
-  /**
-   * The promotion timeout while other candidates exist. A promotion normally takes milliseconds.
-   */
-  private static final Duration FIRST_PROMOTION_TIMEOUT = Duration.ofSeconds(4);
-
-  /**
-   * A promotion requests about six files from the archive in sequence. Within this time, starting
-   * over with another slow candidate would not be faster.
-   */
-  private static final Duration ARCHIVE_FETCH_TIMEOUT = Duration.ofSeconds(12);
 
   private final FailoverClaim claim;
   private final NodeOperations nodeOperations;
@@ -58,9 +47,9 @@ public final class Failover {
   private final FirstWriteCheck firstWriteCheck;
   private final FailoverStandbys standbys;
   private final FailoverHooks hooks;
+  private final Time time;
 
   private FailoverState state = FailoverState.CLAIMED;
-  private Duration recoveryWaitTime = Duration.ZERO;
 
   public Failover(
       FailoverClaim claim,
@@ -78,6 +67,7 @@ public final class Failover {
     this.listener = listener;
     this.advisor = failoverAdvisor;
     this.timeouts = stepTimeouts;
+    this.time = time;
     this.stepAuthorizer =
         new StepAuthorizer(claim, failoverLog, listener, time, stepTimeouts.intent());
     this.formerPrimaryFencer =
@@ -166,7 +156,7 @@ public final class Failover {
       Optional<Node> promotingNode =
           progress.promotingNode().flatMap(id -> topology().cluster().node(id));
       return promotingNode.isPresent()
-          ? finishPromotionOf(promotingNode.get())
+          ? finishPromotionOf(promotingNode.get(), progress.assessment())
           : promoteBestCandidate(provenDead);
     } catch (FailoverLogException logFailure) {
       return new FailoverResult.Suspended(logFailure.reason());
@@ -260,7 +250,19 @@ public final class Failover {
       formerPrimaryFencer.tryToFence();
     }
     detachAllStandbys();
-    return switch (standbys.selectCandidate(provenDead && !topology().mayLive())) {
+    CandidateSelector.Choice first =
+        approve(standbys.selectCandidate(provenDead && !topology().mayLive()), provenDead);
+    CandidateSelector.Choice choice = first;
+    if (first instanceof CandidateSelector.Choice.Promote promote) {
+      // The former primary is fenced first, because it could accept writes throughout a long
+      // replay.
+      formerPrimaryFencer.tryToFence();
+      reportFencing(promote.loss());
+      choice =
+          new ReplayWait(standbys, listener, time).await(() -> guardReplayWait(promote.loss()));
+    }
+    return switch (choice.equals(first) ? choice : approve(choice, provenDead)) {
+      case CandidateSelector.Choice.Promote promote -> finish(promote.node(), promote.loss());
       case CandidateSelector.Choice.Refuse refuse when standbys.noneExcluded() ->
           abandon(refuse.rule(), refuse.reason());
       case CandidateSelector.Choice.Refuse refuse ->
@@ -268,13 +270,6 @@ public final class Failover {
               refuse.reason()
                   + "; the promoted node is unavailable: restart it, or adopt another"
                   + " node as the primary");
-      case CandidateSelector.Choice.Promote promote
-          when !provenDead && promote.loss().splitBrainRisk().isPresent() ->
-          abandon(
-              "proof-lost",
-              "there is no longer proof that the primary is dead; its standbys are"
-                  + " reattached so that they can check it");
-      case CandidateSelector.Choice.Promote promote -> promote(promote.node(), promote.loss());
     };
   }
 
@@ -288,23 +283,40 @@ public final class Failover {
     return standbys.recordDetachIntent();
   }
 
-  FailoverResult promote(Node candidate, DataLoss loss)
+  /** Applies the guards and hooks to a choice. */
+  private CandidateSelector.Choice approve(CandidateSelector.Choice choice, boolean provenDead)
       throws FailoverLogException, InterruptedException {
-    FailoverHooks.Refusal refusal =
-        hooks
-            .approve(
-                candidate,
-                loss,
-                () -> advisor.currentVeto(topology(), loss).filter(_ -> standbys.noneExcluded()))
-            .orElse(null);
-    if (refusal != null) {
-      return standbys.noneExcluded()
-          ? abandon(refusal.rule(), refusal.reason())
-          : new FailoverResult.Suspended(refusal.reason());
+    if (!(choice instanceof CandidateSelector.Choice.Promote(Node candidate, DataLoss loss))) {
+      return choice;
     }
-    formerPrimaryFencer.tryToFence();
-    reportFencing(loss);
-    return finish(candidate, loss);
+    if (!provenDead && loss.splitBrainRisk().isPresent()) {
+      return refusal(
+          "proof-lost",
+          "there is no longer proof that the primary is dead; its standbys are"
+              + " reattached so that they can check it");
+    }
+    return hooks
+        .approve(candidate, loss, () -> currentVeto(loss))
+        .<CandidateSelector.Choice>map(it -> refusal(it.rule(), it.reason()))
+        .orElse(choice);
+  }
+
+  private Optional<CandidateSelector.Choice.Refuse> guardReplayWait(DataLoss loss)
+      throws FailoverLogException {
+    if (!isLeader()) {
+      throw new FailoverLogException(
+          FailoverLogException.Kind.NOT_LEADING, "this instance is no longer the leader");
+    }
+    hooks.fenceReturnedPrimary();
+    return currentVeto(loss).map(veto -> refusal("vetoed", veto.reason()));
+  }
+
+  private Optional<GuardVeto> currentVeto(DataLoss loss) {
+    return advisor.currentVeto(topology(), loss).filter(_ -> standbys.noneExcluded());
+  }
+
+  private static CandidateSelector.Choice.Refuse refusal(String rule, String reason) {
+    return new CandidateSelector.Choice.Refuse(rule, reason, List.of());
   }
 
   private void reportFencing(DataLoss loss) {
@@ -328,40 +340,34 @@ public final class Failover {
   }
 
   /** Completes a recorded promotion. No other node may be promoted unless this one fails. */
-  private FailoverResult finishPromotionOf(Node candidate)
+  private FailoverResult finishPromotionOf(Node candidate, PromotionAssessment assessment)
       throws FailoverLogException, InterruptedException {
     formerPrimaryFencer.tryToFence();
-    return finish(candidate, null);
+    return finish(candidate, assessment);
   }
 
   /**
    * Records the intent to promote, and completes the failover. This attempt cannot roll back
    * afterwards.
-   *
-   * @param loss null if a previous attempt assessed it
    */
-  FailoverResult finish(Node candidate, @Nullable DataLoss loss)
+  FailoverResult finish(Node candidate, DataLoss loss)
+      throws FailoverLogException, InterruptedException {
+    StandbyPosition position = Objects.requireNonNull(standbys.position(candidate));
+    return finish(candidate, new PromotionAssessment(position.lastRecord(), loss));
+  }
+
+  private FailoverResult finish(Node candidate, PromotionAssessment assessment)
       throws FailoverLogException, InterruptedException {
     List<Node> followers = standbys.followersOf(candidate);
-    Duration promotionTimeout = followers.isEmpty() ? timeouts.promote() : FIRST_PROMOTION_TIMEOUT;
     state = state.nextState(Trigger.RECORD_PROMOTION);
-    stepAuthorizer.recordIntent(
-        Map.of(
-            FailoverStep.PROMOTE,
-            List.of(candidate),
-            FailoverStep.REPOINT,
-            followers,
-            FailoverStep.PROVE,
-            List.of(candidate)));
+    stepAuthorizer.recordPromotionIntent(candidate, followers, assessment);
     state = state.nextState(Trigger.PROMOTE);
-    if (formerPrimaryFencer.wasAttempted()) {
-      // The former primary may restart before a promotion with a long replay ends.
-      formerPrimaryFencer.retryFor(promotionTimeout.plus(timeouts.prove()));
-    }
+    keepFencing();
     ParallelExecutor.Pending<Node> pendingRepoints =
         executor.begin(followers, node -> repointFollower(node, candidate));
     try {
-      NodeOperations.Promoted promoted = standbys.promote(candidate, promotionTimeout);
+      NodeOperations.Promoted promoted = promote(candidate, assessment);
+      DataLoss loss = assessment.lossAt(promoted.position());
       listener.promoted(candidate, promoted, loss);
       firstWriteCheck.verify(
           candidate, followers.stream().filter(standbys::canFollowSoon).toList());
@@ -371,10 +377,6 @@ public final class Failover {
       awaitFollowers(candidate, pendingRepoints, followers);
     } catch (PromotionTimeoutException timeout) {
       pendingRepoints.cancel();
-      recoveryWaitTime = recoveryWaitTime.plus(promotionTimeout);
-      if (recoveryWaitTime.compareTo(timeouts.promote()) < 0) {
-        return replaceStuckCandidate(candidate, loss);
-      }
       return isOldPrimaryBack() && standbys.noneExcluded() && fenceCandidate(candidate)
           ? unfenceFormerPrimary(timeout.reason())
           : new FailoverResult.Suspended(timeout.reason());
@@ -386,7 +388,7 @@ public final class Failover {
       return sameQuorum && advisor.isProvenDead(candidate)
           ? promoteNextCandidate(candidate)
           : new FailoverResult.Suspended(
-              "%s; %s may have been promoted. If it is down, restart it, or keep it stopped, promote another node manually and adopt that node"
+              "%s; %s may have been promoted. If it is down, restart it, or keep it stopped, promote another node manually and adopt that node. Before that, check the node for an unproven timeline (docs/operations/troubleshooting.md)"
                   .formatted(failure.reason(), candidate.name()));
     } finally {
       // No repoint task may outlive this attempt: the supervisor may resume the failover at once.
@@ -395,6 +397,28 @@ public final class Failover {
     failoverLog.completed(claim);
     state = state.nextState(Trigger.COMPLETE);
     return new FailoverResult.Completed(candidate);
+  }
+
+  /** Waits for as long as replay advances, which it does after an apply delay or a restart. */
+  private NodeOperations.Promoted promote(Node candidate, PromotionAssessment assessment)
+      throws NodeOperationException, InterruptedException {
+    ReplayMeter meter = new ReplayMeter(listener, time);
+    while (true) {
+      try {
+        return standbys.promote(candidate, assessment.requiredPosition());
+      } catch (ReplayPendingException progress) {
+        meter.report(candidate, progress.remainingBytes());
+        standbys.onCandidateProgress();
+        keepFencing();
+      }
+    }
+  }
+
+  /** The former primary may restart before a slow promotion ends. */
+  private void keepFencing() {
+    if (formerPrimaryFencer.wasAttempted()) {
+      formerPrimaryFencer.retryFor(timeouts.promote().plus(timeouts.prove()));
+    }
   }
 
   /** Whether the former primary returned during or before this attempt. */
@@ -423,46 +447,6 @@ public final class Failover {
             + "; "
             + topology().oldPrimaryName()
             + " has returned and remains the primary");
-  }
-
-  /**
-   * Replaces a candidate that is stuck in recovery if another standby qualifies, and otherwise
-   * waits again. The others may have streamed missing WAL from it in the meantime.
-   */
-  private FailoverResult replaceStuckCandidate(Node stuckCandidate, @Nullable DataLoss loss)
-      throws FailoverLogException, InterruptedException {
-    detachAllStandbys();
-    CandidateSelector.Choice choice = standbys.selectReplacementFor(stuckCandidate);
-    if (choice instanceof CandidateSelector.Choice.Promote replacement
-        && mayReplaceCandidate(replacement, standbys.position(stuckCandidate))
-        && hooks.approve(replacement.node(), replacement.loss(), Optional::empty).isEmpty()
-        && fenceCandidate(stuckCandidate)) {
-      standbys.exclude(stuckCandidate);
-      return finish(replacement.node(), replacement.loss());
-    }
-    return finish(stuckCandidate, loss);
-  }
-
-  /**
-   * A replacement must hold as much WAL, or all acknowledged commits. One that is delayed itself
-   * qualifies only after {@link #ARCHIVE_FETCH_TIMEOUT}.
-   *
-   * @param stuckPosition the stuck candidate's position; null if unknown, in which case it may have
-   *     left recovery
-   */
-  private boolean mayReplaceCandidate(
-      CandidateSelector.Choice.Promote replacement, @Nullable StandbyPosition stuckPosition) {
-    StandbyPosition standbyPosition = standbys.position(replacement.node());
-    if (stuckPosition == null || standbyPosition == null) {
-      return false;
-    }
-    boolean hasAsMuchWal =
-        standbyPosition.timeline() == stuckPosition.timeline()
-            && standbyPosition.position().compareTo(stuckPosition.position()) >= 0;
-    boolean replayUnblocked =
-        standbyPosition.heldUpBy() == null
-            || recoveryWaitTime.compareTo(ARCHIVE_FETCH_TIMEOUT) >= 0;
-    return replayUnblocked && (!replacement.loss().isAtRisk() || hasAsMuchWal);
   }
 
   /** Fences the node, and returns whether the fence took effect before it left recovery. */

@@ -185,8 +185,11 @@ final class FailoverHooks {
     return error;
   }
 
-  /** A primary that returns during a slow command must not accept writes that would be lost. */
-  private void fenceReturnedPrimary() {
+  /**
+   * A primary that returns during a slow command or replay must not accept writes that would be
+   * lost.
+   */
+  void fenceReturnedPrimary() {
     if ((claim.target() == null || sqlFencer.wasAttempted())
         && advisor.isResponding(topology.oldPrimary())) {
       sqlFencer.tryToFence();

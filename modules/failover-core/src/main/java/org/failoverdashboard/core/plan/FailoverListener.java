@@ -15,6 +15,13 @@ public interface FailoverListener {
   /** A step could not be taken. */
   void failed(FailoverStep step, Node node, String reason);
 
+  /**
+   * The failover waits for the replay of a standby.
+   *
+   * @param remainingTime null while its speed is unknown
+   */
+  default void replaying(Node standby, long remainingBytes, @Nullable Duration remainingTime) {}
+
   /** The former primary provably cannot acknowledge further commits. */
   void fenced(String description);
 
@@ -22,7 +29,7 @@ public interface FailoverListener {
   void notFenced(String reason);
 
   /**
-   * @param loss null if a previous attempt assessed it
+   * @param loss null if unknown
    */
   void promoted(Node node, NodeOperations.Promoted promoted, @Nullable DataLoss loss);
 

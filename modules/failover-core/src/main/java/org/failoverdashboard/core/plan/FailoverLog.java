@@ -24,6 +24,13 @@ public interface FailoverLog {
   void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
       throws FailoverLogException;
 
+  /** Like {@link #recordIntent}, and stores the assessment with the intent to promote. */
+  default void recordPromotionIntent(
+      FailoverClaim claim, Map<FailoverStep, List<Node>> steps, PromotionAssessment assessment)
+      throws FailoverLogException {
+    recordIntent(claim, steps);
+  }
+
   /**
    * Records the intent to detach these standbys. A previously stored upstream is kept.
    *

@@ -2,6 +2,8 @@ package org.failoverdashboard.core.plan;
 
 import java.util.Map;
 import java.util.Optional;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -12,9 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param fencing whether the former primary may have been fenced
  * @param upstreams the original upstream of each detached standby
  * @param heldBack whether the candidate has since been fenced and reattached
+ * @param assessment what was stored with the intent to promote
  */
 public record FailoverProgress(
-    @Nullable NodeId promoting, boolean fencing, Map<NodeId, String> upstreams, boolean heldBack) {
+    @Nullable NodeId promoting,
+    boolean fencing,
+    Map<NodeId, String> upstreams,
+    boolean heldBack,
+    PromotionAssessment assessment) {
   /** Nothing was done yet. */
   public static final FailoverProgress NONE = new FailoverProgress(null, false, Map.of());
 
@@ -25,6 +32,27 @@ public record FailoverProgress(
   public FailoverProgress(
       @Nullable NodeId promotingNode, boolean fencing, Map<NodeId, String> upstreams) {
     this(promotingNode, fencing, upstreams, false);
+  }
+
+  public FailoverProgress(
+      @Nullable NodeId promotingNode,
+      boolean fencing,
+      Map<NodeId, String> upstreams,
+      boolean heldBack) {
+    this(promotingNode, fencing, upstreams, heldBack, PromotionAssessment.UNKNOWN);
+  }
+
+  /** See {@link PromotionAssessment#checkedAgainst}. */
+  public FailoverProgress checkedAgainst(
+      PreFailoverTopology topology, ClusterObservations observations) {
+    return promoting == null
+        ? this
+        : new FailoverProgress(
+            promoting,
+            fencing,
+            upstreams,
+            heldBack,
+            assessment.checkedAgainst(topology, promoting, observations));
   }
 
   /**

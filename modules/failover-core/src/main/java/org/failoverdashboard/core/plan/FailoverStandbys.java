@@ -7,11 +7,14 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.ConnectionString;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.PromotionCandidate;
@@ -49,7 +52,12 @@ final class FailoverStandbys {
   private final Set<NodeId> excludedNodes = new HashSet<>();
   private final Set<NodeId> followersOfExcluded = ConcurrentHashMap.newKeySet();
   private ParallelExecutor.@Nullable Pending<NodeOperations.Upstream> prefetchedUpstreams;
+  private final AtomicInteger candidateProgress = new AtomicInteger();
   private int promotedTimeline;
+  private List<Node> lateFollowers = List.of();
+
+  /** The WAL that the last chosen candidate had. */
+  private Lsn promotedPosition = Lsn.ZERO;
 
   FailoverStandbys(
       FailoverClaim claim,
@@ -90,6 +98,26 @@ final class FailoverStandbys {
 
   @Nullable StandbyPosition position(Node standby) {
     return positions.get(standby.id());
+  }
+
+  /** Returns the known positions in inventory order. */
+  List<StandbyPosition> positions() {
+    return topology().standbys().stream()
+        .flatMap(node -> Stream.ofNullable(position(node)))
+        .toList();
+  }
+
+  void update(StandbyPosition position) {
+    positions.put(position.node().id(), position);
+  }
+
+  Set<NodeId> excludedNodes() {
+    return Set.copyOf(excludedNodes);
+  }
+
+  /** Sets the standbys that the first write must not wait for. */
+  void setLateFollowers(List<Node> nodes) {
+    lateFollowers = nodes;
   }
 
   void detachAll(Collection<Node> standbys) throws InterruptedException {
@@ -153,22 +181,55 @@ final class FailoverStandbys {
         .forEach((node, standbyPosition) -> positions.put(node.id(), standbyPosition));
   }
 
-  /** Selects a candidate other than the one that is stuck in recovery. */
-  CandidateSelector.Choice selectReplacementFor(Node stuckCandidate) {
-    // A server starts its next timeline before recovery_end_command runs, but accepts no writes
-    // until that command has ended (PostgreSQL's xlog.c, StartupXLOG).
-    positions.computeIfPresent(
-        stuckCandidate.id(),
-        (_, standbyPosition) -> standbyPosition.onTimeline(topology().timeline()));
-    Set<NodeId> skippedNodes = new HashSet<>(excludedNodes);
-    skippedNodes.add(stuckCandidate.id());
-    return CandidateSelector.choose(topology(), positions.values(), skippedNodes);
+  /**
+   * Reads the standbys again, and returns those that responded.
+   *
+   * @param awaited those whose replay is unblocked and waited for
+   */
+  Set<Node> awaitReplay(List<Node> nodes, List<Node> awaited, Duration timeout)
+      throws InterruptedException {
+    Map<Node, StandbyPosition> readings =
+        executor
+            .begin(
+                nodes,
+                node -> {
+                  StandbyPosition before = Objects.requireNonNull(position(node));
+                  boolean isAwaited = awaited.contains(node);
+                  return before.updatedWith(
+                      onFormerTimeline(
+                          nodeOperations.awaitReplay(
+                              before, isAwaited, isAwaited ? timeout : Duration.ZERO)));
+                })
+            .await();
+    readings.values().forEach(this::update);
+    return readings.keySet();
   }
 
-  NodeOperations.Promoted promote(Node candidate, Duration timeout)
+  /** Streams WAL from one detached standby to another, and returns whether any has arrived. */
+  boolean transferWal(StandbyPosition source, Node receiver)
+      throws FailoverLogException, InterruptedException {
+    recordAttachIntent(List.of(receiver));
+    Lsn before = Objects.requireNonNull(positions.remove(receiver.id())).position();
+    executor
+        .begin(
+            List.of(receiver),
+            node ->
+                attach(node, source.node())
+                    && nodeOperations.awaitStream(
+                        node, source.node(), source.position(), true, timeouts.prove()))
+        .await();
+    return startDetach(List.of(receiver)).await().values().stream()
+        .anyMatch(it -> it.position().compareTo(before) > 0);
+  }
+
+  NodeOperations.Promoted promote(Node candidate, Lsn requiredPosition)
       throws NodeOperationException, InterruptedException {
+    promotedPosition = requiredPosition;
     NodeOperations.Promoted promoted =
-        runStep(FailoverStep.PROMOTE, candidate, () -> nodeOperations.promote(candidate, timeout));
+        runStep(
+            FailoverStep.PROMOTE,
+            candidate,
+            () -> nodeOperations.promote(candidate, requiredPosition, timeouts.promote()));
     promotedTimeline = promoted.timeline();
     return promoted;
   }
@@ -179,9 +240,26 @@ final class FailoverStandbys {
         FailoverStep.REPOINT,
         node,
         () -> {
-          nodeOperations.repoint(node, upstream, primary, topology().timeline(), timeouts.follow());
-          return node;
+          while (true) {
+            int reportsBefore = candidateProgress.get();
+            try {
+              nodeOperations.repoint(
+                  node, upstream, primary, topology().timeline(), timeouts.follow());
+              return node;
+            } catch (NodeOperationException failure) {
+              // A standby cannot stream the new timeline while the candidate still replays.
+              if (candidateProgress.get() == reportsBefore) {
+                throw failure;
+              }
+              authorizer.renewIntent(FailoverStep.REPOINT, node);
+            }
+          }
         });
+  }
+
+  /** Notes that the promotion is pending, but its replay advances. */
+  void onCandidateProgress() {
+    candidateProgress.incrementAndGet();
   }
 
   /** Records the intent for {@link #attach}. A rollback restores these standbys. */
@@ -199,7 +277,9 @@ final class FailoverStandbys {
   /** A standby that only a previous leader instance has read is assumed to work. */
   boolean canFollowSoon(Node standby) {
     StandbyPosition standbyPosition = position(standby);
-    return standbyPosition == null ? !detachFailed(standby) : standbyPosition.canRepointPromptly();
+    return standbyPosition == null
+        ? !detachFailed(standby)
+        : standbyPosition.canRepointPromptly() && !lateFollowers.contains(standby);
   }
 
   private boolean detachFailed(Node standby) {
@@ -344,15 +424,18 @@ final class FailoverStandbys {
       throw new NodeOperationException(
           false, "%s still receives WAL from %s".formatted(node.name(), position.receivesFrom()));
     }
-    boolean followedExcludedNode =
-        !excludedNodes.isEmpty() && position.timeline() == promotedTimeline;
-    if (followedExcludedNode) {
-      followersOfExcluded.add(node.id());
-    }
-    StandbyPosition standbyPosition =
-        followedExcludedNode ? position.onTimeline(topology().timeline()) : position;
-    positions.put(node.id(), standbyPosition);
+    StandbyPosition standbyPosition = onFormerTimeline(position);
+    update(standbyPosition);
     return standbyPosition;
+  }
+
+  /** The timeline of a failed candidate continues that of the former primary. */
+  private StandbyPosition onFormerTimeline(StandbyPosition position) {
+    if (excludedNodes.isEmpty() || position.timeline() != promotedTimeline) {
+      return position;
+    }
+    followersOfExcluded.add(position.node().id());
+    return position.onTimeline(topology().timeline()).checkedAgainst(promotedPosition);
   }
 
   /** A standby that still streams from a failed candidate may confirm its commits. */
@@ -396,7 +479,7 @@ final class FailoverStandbys {
         .toList();
   }
 
-  private PreFailoverTopology topology() {
+  PreFailoverTopology topology() {
     return claim.electorate();
   }
 }

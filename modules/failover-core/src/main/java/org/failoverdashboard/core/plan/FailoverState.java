@@ -14,13 +14,13 @@ import java.util.Map;
 enum FailoverState {
   /** The claim is recorded. This attempt has not changed any standby. */
   CLAIMED,
-  /** The standbys are being detached, and a candidate is being selected. */
+  /** The standbys are being detached or replay their WAL, and a candidate is being selected. */
   DETACHING,
   /** The intent to promote was sent to the control database, which has not confirmed it. */
   RECORDING_PROMOTION,
   /** The intent to promote is recorded. The candidate may have left recovery. */
   PROMOTING,
-  /** The candidate died or is stuck in recovery, and the selection is being repeated. */
+  /** The candidate died, and the selection is being repeated. */
   RESELECTING,
   /** The new primary is published. The other standbys are still being repointed. */
   PUBLISHED,

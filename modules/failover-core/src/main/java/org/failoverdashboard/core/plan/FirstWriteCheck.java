@@ -57,7 +57,7 @@ final class FirstWriteCheck {
       listener.writable(primary, startDelay);
       return;
     }
-    switch (writeTestCommit(primary, false)) {
+    switch (commitLocally(primary)) {
       case ACKNOWLEDGED -> listener.writable(primary, startDelay);
       case LOCAL -> {
         awaitsStandby = true;
@@ -95,17 +95,20 @@ final class FirstWriteCheck {
       return false;
     }
     try {
-      return writeTestCommit(primary, true) == NodeOperations.WriteDurability.ACKNOWLEDGED;
+      // A timeout is no failed step: a standby may need longer to receive or replay its WAL.
+      stepAuthorizer.renewIntent(FailoverStep.PROVE, primary);
+      return nodeOperations.verifyWrite(primary, true, stepTimeouts.prove())
+          == NodeOperations.WriteDurability.ACKNOWLEDGED;
     } catch (NodeOperationException timeout) {
       return false;
     }
   }
 
-  private NodeOperations.WriteDurability writeTestCommit(Node primary, boolean standbys)
+  private NodeOperations.WriteDurability commitLocally(Node primary)
       throws NodeOperationException, InterruptedException {
     return stepAuthorizer.runStep(
         FailoverStep.PROVE,
         primary,
-        () -> nodeOperations.verifyWrite(primary, standbys, stepTimeouts.prove()));
+        () -> nodeOperations.verifyWrite(primary, false, stepTimeouts.prove()));
   }
 }

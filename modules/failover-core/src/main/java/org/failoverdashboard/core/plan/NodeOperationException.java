@@ -1,7 +1,8 @@
 package org.failoverdashboard.core.plan;
 
 /** Thrown when an operation on a PostgreSQL node fails. */
-public sealed class NodeOperationException extends Exception permits PromotionTimeoutException {
+public sealed class NodeOperationException extends Exception
+    permits PromotionTimeoutException, ReplayPendingException {
   private static final long serialVersionUID = 1;
 
   private final boolean nodeDown;

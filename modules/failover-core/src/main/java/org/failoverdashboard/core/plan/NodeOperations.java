@@ -51,6 +51,17 @@ public interface NodeOperations {
       throws NodeOperationException, InterruptedException;
 
   /**
+   * Reads a detached standby again, once it has replayed its WAL or the timeout expires.
+   *
+   * @param endConflicts whether to terminate sessions that block its replay
+   */
+  default StandbyPosition awaitReplay(
+      StandbyPosition detachedPosition, boolean endConflicts, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    return awaitPromotable(detachedPosition, timeout);
+  }
+
+  /**
    * Promotes a standby and waits until it has left recovery. Terminates sessions that block replay.
    * Refuses a standby that is no longer detached.
    *
@@ -58,6 +69,16 @@ public interface NodeOperations {
    */
   Promoted promote(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException;
+
+  /**
+   * Promotes a standby only if it still has its WAL up to the position. A restart may have lost it.
+   *
+   * @throws ReplayPendingException if its replay advances; the caller must repeat the call
+   */
+  default Promoted promote(Node standby, Lsn requiredPosition, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    return promote(standby, timeout);
+  }
 
   /** How far a write was acknowledged. */
   enum WriteDurability {
@@ -81,6 +102,7 @@ public interface NodeOperations {
    *
    * @param upstream its previous {@code primary_conninfo}, in which host and port are replaced
    * @param after the timeline that the new primary has left
+   * @throws ReplayPendingException if it must replay a backlog before it connects
    */
   void repoint(Node standby, String upstream, Node primary, int after, Duration timeout)
       throws NodeOperationException, InterruptedException;

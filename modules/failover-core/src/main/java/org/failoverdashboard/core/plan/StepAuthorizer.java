@@ -88,6 +88,22 @@ final class StepAuthorizer {
     nodesByStep.forEach(listener::intended);
   }
 
+  /** Records the promotion together with the steps that complete it. */
+  void recordPromotionIntent(Node candidate, List<Node> followers, PromotionAssessment assessment)
+      throws FailoverLogException {
+    Map<FailoverStep, List<Node>> steps =
+        new EnumMap<>(
+            Map.of(
+                FailoverStep.PROMOTE,
+                List.of(candidate),
+                FailoverStep.REPOINT,
+                followers,
+                FailoverStep.PROVE,
+                List.of(candidate)));
+    steps.values().removeIf(List::isEmpty);
+    recordIntent(steps, () -> failoverLog.recordPromotionIntent(claim, steps, assessment));
+  }
+
   /** Only records the intent. The caller reports the steps when they start. */
   void record(Map<FailoverStep, List<Node>> nodesByStep, Recording recording)
       throws FailoverLogException {
@@ -122,12 +138,14 @@ final class StepAuthorizer {
     }
   }
 
-  /** Takes a step on a node, and reports when it could not be taken. */
+  /** Takes a step on a node, and reports a failure. Replay in progress is no failure. */
   <T> T runStep(FailoverStep step, Node node, Effect<T> effect)
       throws NodeOperationException, InterruptedException {
     try {
       renewIntent(step, node);
       return effect.take();
+    } catch (ReplayPendingException progress) {
+      throw progress;
     } catch (NodeOperationException failure) {
       listener.failed(step, node, failure.reason());
       throw failure;

@@ -382,6 +382,9 @@ public final class Switchover {
       return "still receives WAL from %s after it was detached"
           .formatted(standbyPosition.receivesFrom());
     }
+    if (!standbyPosition.history().counts()) {
+      return "is not known to replay the WAL of " + primary.name();
+    }
     if (standbyPosition.timeline() != topology().timeline()) {
       return "is on timeline %d, and %s on %d"
           .formatted(standbyPosition.timeline(), primary.name(), topology().timeline());

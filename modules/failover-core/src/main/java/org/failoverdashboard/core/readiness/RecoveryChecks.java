@@ -103,6 +103,9 @@ public final class RecoveryChecks {
         ? Optional.empty()
         : observations
             .fork(standby)
-            .map(fork -> "it diverged on timeline %d at %s".formatted(fork.timeline(), fork.at()));
+            .map(fork -> "it diverged on timeline %d at %s".formatted(fork.timeline(), fork.at()))
+            .or(() ->
+                Optional.of("it has replayed WAL that the primary lacks")
+                    .filter(_ -> state.hasDiverged()));
   }
 }

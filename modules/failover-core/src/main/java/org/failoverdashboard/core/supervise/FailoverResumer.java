@@ -15,6 +15,7 @@ import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.plan.NodeOperations;
+import org.failoverdashboard.core.plan.PromotionAssessment;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
@@ -108,7 +109,9 @@ final class FailoverResumer {
             claim, open, failover -> failover.abandonWithoutRollback(null, "term-lost", reason));
         return true;
       }
-      return resume(claim, readProgress(claim, cluster), open, observed);
+      FailoverProgress progress =
+          readProgress(claim, cluster).checkedAgainst(claim.electorate(), observed.observations());
+      return resume(claim, progress, open, observed);
     } catch (FailoverLogException logFailure) {
       supervised.releaseClaim();
       supervised.blocked(open, "no-progress", logFailure.reason());
@@ -126,7 +129,14 @@ final class FailoverResumer {
     NodeId publishedPrimary = cluster.term() == claim.term() ? cluster.primary() : null;
     return publishedPrimary == null || publishedPrimary.equals(claim.electorate().oldPrimary())
         ? progress
-        : new FailoverProgress(publishedPrimary, progress.fencing(), progress.upstreams());
+        : new FailoverProgress(
+            publishedPrimary,
+            progress.fencing(),
+            progress.upstreams(),
+            false,
+            publishedPrimary.equals(progress.promoting())
+                ? progress.assessment()
+                : PromotionAssessment.UNKNOWN);
   }
 
   /**

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.supervise;
 
+import java.util.Optional;
 import java.util.function.Function;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -31,7 +32,13 @@ public final class ObservedNodeState {
    */
   public int timeline(Node node) {
     return readObservation(
-        node, observations -> observations.lastKnown().map(ServerState::timeline).orElse(0), 0);
+        node,
+        observations -> observations.lastKnown().map(ServerState::provenTimeline).orElse(0),
+        0);
+  }
+
+  public Optional<ServerState> lastState(Node node) {
+    return readObservation(node, NodeObservations::lastKnown, Optional.empty());
   }
 
   /** Returns the minimum WAL position of a standby, from its own and its primary's reports. */

@@ -67,6 +67,7 @@ final class StandbyAvailability {
     Lsn confirmedLsn =
         primary.senders().stream()
             .filter(it -> it.name().equals(standbyName) && it.state().equals("streaming"))
+            .filter(_ -> standby.lastKnown().filter(ServerState::hasDiverged).isEmpty())
             .map(sender -> confirmedPosition(primary, sender, standby))
             .max(Comparator.naturalOrder())
             .orElse(null);

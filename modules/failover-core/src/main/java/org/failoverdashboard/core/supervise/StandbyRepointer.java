@@ -19,6 +19,7 @@ import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.plan.ReplayPendingException;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -218,6 +219,8 @@ final class StandbyRepointer {
       if (!alreadyRepointed && isMisdirected(candidate, upstream)) {
         followPrimary(candidate, upstream, token);
       }
+    } catch (ReplayPendingException progress) {
+      // It connects when its replay ends. The next attempt checks that.
     } catch (NodeOperationException failure) {
       emitOnce(
           candidate,

@@ -14,6 +14,7 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.FailoverStep;
@@ -308,6 +309,24 @@ public final class OpenIncident {
       Map<String, Object> payload =
           incident.withElapsed(Map.of("step", step.name(), "nodes", nodes, "term", term));
       emitter.write(cluster, type, instanceActor, incident.id(), reason, payload);
+    }
+
+    @Override
+    public void replaying(Node standby, long remainingBytes, @Nullable Duration remainingTime) {
+      Map<String, Object> payload =
+          incident.withElapsed(
+              Map.of("node", standby.name(), "remaining_bytes", remainingBytes, "term", term));
+      String reason =
+          "%s has %s of WAL left to replay"
+              .formatted(standby.name(), UnitFormat.bytes(remainingBytes));
+      if (remainingTime != null) {
+        payload.put("remaining_ms", remainingTime.toMillis());
+        reason +=
+            ", which takes about "
+                + UnitFormat.time(Duration.ofSeconds(remainingTime.toSeconds() + 1));
+      }
+      emitter.write(
+          cluster, "failover.replay_awaited", instanceActor, incident.id(), reason, payload);
     }
 
     @Override

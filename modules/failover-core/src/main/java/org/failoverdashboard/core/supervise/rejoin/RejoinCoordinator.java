@@ -512,8 +512,9 @@ public final class RejoinCoordinator {
     int primaryTimeline = primary.lastKnown().map(ServerState::timeline).orElse(0);
     return formerPrimary
         .current()
+        .filter(ServerState::replicates)
         .map(ServerState::receiver)
-        .filter(receiver -> receiver.streaming() && receiver.timeline() == primaryTimeline)
+        .filter(receiver -> receiver.timeline() == primaryTimeline)
         .isPresent();
   }
 }
