@@ -124,6 +124,7 @@ final class DnsController {
                     .filter(state ->
                         state.inRecovery()
                             && !state.replayPaused()
+                            && state.hasProvenHistory()
                             && (primaryDown
                                 || (state.receiver() != null && state.receiver().streaming())))
                     .isPresent())

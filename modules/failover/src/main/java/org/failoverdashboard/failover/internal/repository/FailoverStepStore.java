@@ -1,18 +1,25 @@
 package org.failoverdashboard.failover.internal.repository;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.domain.RecordMaps;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverProgress;
+import org.failoverdashboard.core.plan.PromotionAssessment;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -22,17 +29,19 @@ final class FailoverStepStore {
   static final String INSERT_INTENT_SQL =
       LeaseGuardedStatements.LEASE_HELD_CTE
           + """
-          insert into failover_step as kept (failover_id, step, node_id, observer, token, upstream)
-          select failover.id, ?, ?, ?, held.token, ? from held, failover
+          insert into failover_step as kept (failover_id, step, node_id, observer, token, upstream, assessment)
+          select failover.id, ?, ?, ?, held.token, ?, ?::jsonb from held, failover
           where failover.id = ? and failover.state = 'RUNNING'
           on conflict (failover_id, step, node_id) do update
             set observer = excluded.observer, token = excluded.token,
-                intended_at = clock_timestamp()
+                intended_at = clock_timestamp(),
+                assessment = coalesce(excluded.assessment, kept.assessment)
           """;
 
   private static final String SELECT_SQL =
       """
-      select step, node_id, upstream from failover_step where failover_id = ? order by intended_at
+      select step, node_id, upstream, assessment from failover_step
+      where failover_id = ? order by intended_at
       """;
 
   private static final String UPSTREAMS_SQL =
@@ -46,6 +55,11 @@ final class FailoverStepStore {
       """;
 
   private static final UUID NO_ID = new UUID(0, 0);
+  private static final JsonMapper JSON = new JsonMapper();
+
+  /** After these steps, the former primary may acknowledge commits again. */
+  private static final Set<FailoverStep> ROLLBACK_STEPS =
+      Set.of(FailoverStep.RESTORE, FailoverStep.LIFT, FailoverStep.RELEASE);
 
   private final LeaseGuardedStatements statements;
   private final FailoverRedoLog redo;
@@ -63,11 +77,17 @@ final class FailoverStepStore {
     this.instanceName = instanceName;
   }
 
-  void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
+  void recordIntent(
+      FailoverClaim claim,
+      Map<FailoverStep, List<Node>> steps,
+      @Nullable PromotionAssessment assessment)
       throws FailoverLogException {
     List<@Nullable Object[]> rows = new ArrayList<>();
-    steps.forEach(
-        (step, nodes) -> nodes.forEach(node -> rows.add(rowValues(claim, step, node, null))));
+    steps.forEach((step, nodes) ->
+        nodes.forEach(node ->
+            rows.add(
+                rowValues(
+                    claim, step, node, null, step == FailoverStep.PROMOTE ? assessment : null))));
     writeRows(claim, rows);
   }
 
@@ -78,7 +98,11 @@ final class FailoverStepStore {
       Node node = upstreamEntry.getKey();
       rows.add(
           rowValues(
-              claim, FailoverStep.CUT, node, encrypt(node.id().value(), upstreamEntry.getValue())));
+              claim,
+              FailoverStep.CUT,
+              node,
+              encrypt(node.id().value(), upstreamEntry.getValue()),
+              null));
     }
     writeRows(claim, rows);
   }
@@ -93,10 +117,33 @@ final class FailoverStepStore {
   }
 
   private @Nullable Object[] rowValues(
-      FailoverClaim claim, FailoverStep step, Node node, byte @Nullable [] upstream) {
+      FailoverClaim claim,
+      FailoverStep step,
+      Node node,
+      byte @Nullable [] upstream,
+      @Nullable PromotionAssessment assessment) {
     return new @Nullable Object[] {
-      step.name(), node.id().value(), instanceName, upstream, claim.id()
+      step.name(),
+      node.id().value(),
+      instanceName,
+      upstream,
+      assessment == null ? null : toJson(assessment),
+      claim.id()
     };
+  }
+
+  private static String toJson(PromotionAssessment assessment) {
+    return JSON.valueToTree(RecordMaps.write(assessment)).toString();
+  }
+
+  private static PromotionAssessment parseAssessment(@Nullable String json) throws SQLException {
+    try {
+      return json == null
+          ? PromotionAssessment.UNKNOWN
+          : RecordMaps.read(JSON.readValue(json, Map.class), PromotionAssessment.class);
+    } catch (JsonProcessingException failure) {
+      throw new SQLException("failover_step.assessment is not a JSON object", failure);
+    }
   }
 
   private void writeRows(FailoverClaim claim, List<@Nullable Object[]> rows)
@@ -121,6 +168,7 @@ final class FailoverStepStore {
         placeholderId,
         instanceName,
         ciphertext,
+        toJson(new PromotionAssessment(Lsn.ZERO, new DataLoss.Unwaited(0, List.of()))),
         placeholderId);
   }
 
@@ -135,30 +183,42 @@ final class FailoverStepStore {
         .orElse("");
   }
 
-  private record Row(FailoverStep step, NodeId node, @Nullable String upstream) {}
+  private record Row(
+      FailoverStep step, NodeId node, @Nullable String upstream, PromotionAssessment assessment) {}
 
   FailoverProgress progress(FailoverClaim claim) throws FailoverLogException {
     Map<NodeId, String> upstreamsByNode = new HashMap<>();
     NodeId promotingNode = null;
     boolean fencingStarted = false;
     boolean heldBack = false;
+    PromotionAssessment assessment = PromotionAssessment.UNKNOWN;
     for (Row row : statements.read(SELECT_SQL, this::readRow, claim.id())) {
       if (row.upstream() != null) {
         upstreamsByNode.put(row.node(), row.upstream());
       }
-      promotingNode = row.step() == FailoverStep.PROMOTE ? row.node() : promotingNode;
+      if (row.step() == FailoverStep.PROMOTE) {
+        promotingNode = row.node();
+        assessment = row.assessment();
+      } else if (ROLLBACK_STEPS.contains(row.step())) {
+        assessment = assessment.withUnknownLoss();
+      }
       fencingStarted |= row.step() == FailoverStep.FENCE;
       heldBack =
           row.step() != FailoverStep.PROMOTE
               && (heldBack || (promotingNode != null && row.step() == FailoverStep.RESTORE));
     }
-    return new FailoverProgress(promotingNode, fencingStarted, upstreamsByNode, heldBack);
+    return new FailoverProgress(
+        promotingNode, fencingStarted, upstreamsByNode, heldBack, assessment);
   }
 
   private Row readRow(ResultSet row) throws SQLException {
     UUID node = row.getObject(2, UUID.class);
     byte[] ciphertext = row.getBytes(3);
     String upstreamConninfo = ciphertext == null ? null : secretCipher.decrypt(node, ciphertext);
-    return new Row(FailoverStep.valueOf(row.getString(1)), new NodeId(node), upstreamConninfo);
+    return new Row(
+        FailoverStep.valueOf(row.getString(1)),
+        new NodeId(node),
+        upstreamConninfo,
+        parseAssessment(row.getString(4)));
   }
 }

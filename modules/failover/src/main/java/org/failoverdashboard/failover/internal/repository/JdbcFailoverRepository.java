@@ -22,6 +22,7 @@ import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverProgress;
+import org.failoverdashboard.core.plan.PromotionAssessment;
 import org.failoverdashboard.core.supervise.FailoverRepository;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.core.supervise.operations.ClusterSwitchover;
@@ -444,7 +445,14 @@ public final class JdbcFailoverRepository
   @Override
   public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> intended)
       throws FailoverLogException {
-    steps.recordIntent(claim, intended);
+    steps.recordIntent(claim, intended, null);
+  }
+
+  @Override
+  public void recordPromotionIntent(
+      FailoverClaim claim, Map<FailoverStep, List<Node>> intended, PromotionAssessment assessment)
+      throws FailoverLogException {
+    steps.recordIntent(claim, intended, assessment);
   }
 
   @Override

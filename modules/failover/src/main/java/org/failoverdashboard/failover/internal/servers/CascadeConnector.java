@@ -1,11 +1,8 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HexFormat;
-import java.util.List;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.Sql;
@@ -15,7 +12,6 @@ import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Lets one standby stream from another during a switchover. */
 record CascadeConnector(NodeSql sql, Time time) {
-  private static final Duration RETRY_INTERVAL = Duration.ofMillis(10);
 
   private static final String CAPACITY_SQL =
       """
@@ -29,7 +25,7 @@ record CascadeConnector(NodeSql sql, Time time) {
   private static final String STREAMED_CONDITION =
       """
       exists (select from pg_stat_wal_receiver
-              where encode(convert_to(sender_host, 'UTF8'), 'hex') = '%s' and sender_port = %d
+              where sender_host = %s and sender_port = %d
                 and greatest(written_lsn, receive_start_lsn) >= '%s') and %s\
       """;
 
@@ -79,29 +75,25 @@ record CascadeConnector(NodeSql sql, Time time) {
       Node standby, Node source, Lsn position, boolean endConflicts, Duration timeout)
       throws NodeOperationException, InterruptedException {
     HostPort address = source.replicationAddress();
-    // The host is encoded, because a string literal could end the dollar-quoted wait.
+
     String condition =
         STREAMED_CONDITION.formatted(
-            HexFormat.of().formatHex(address.host().getBytes(StandardCharsets.UTF_8)),
+            Sql.literal(address.host()),
             address.port(),
             position,
             PrimaryConninfoEditor.CONNECTED_CONDITION);
-    String waitSql =
-        NodeSql.waitUntil(
-            condition,
-            PrimaryConninfoEditor.END_RETRY_WAIT_SQL
-                + (endConflicts ? ";\n" + JdbcNodeOperations.TERMINATE_CONFLICTS_SQL : ""));
-    long deadline = time.nanoTime() + timeout.toNanos();
-    while (!sql.run(
-        standby,
-        connection ->
-            NodeSql.roundTripWaiting(
-                connection, row -> row.getBoolean(1), List.of(), waitSql, "select " + condition))) {
-      if (time.nanoTime() - deadline >= 0) {
-        return false;
+    Poller poller = new Poller(time, timeout);
+    do {
+      boolean assist = poller.isAssistDue();
+      StreamStatus status =
+          sql.run(standby, connection -> StreamStatus.read(connection, condition, assist));
+      if (status.reached()) {
+        return true;
       }
-      time.sleep(RETRY_INTERVAL);
-    }
-    return true;
+      if (assist && endConflicts) {
+        sql.run(standby, connection -> ReplaySql.unblock(connection, status.replay()));
+      }
+    } while (poller.next());
+    return false;
   }
 }

@@ -5,9 +5,9 @@ import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -78,11 +78,12 @@ final class ConfigurationFence {
    */
   private static final String RELOADED_CONDITION = "pg_conf_load_time() > now()";
 
-  /** Waits for up to a second in total. A reload usually takes 1 to 2 ms. */
+  /** Waits on a primary for up to a second in total. A reload usually takes 1 to 2 ms. */
   private static final List<String> AWAIT_RELOAD_STATEMENTS =
       Stream.of(1, 1, 1, 1, 2, 4, 8, 16, 32, 64, 128, 256, 512)
           .map(delayMillis ->
-              "select pg_sleep(0.001 * %d) where not %s".formatted(delayMillis, RELOADED_CONDITION))
+              "select pg_sleep(0.001 * %d) where not %s and not pg_is_in_recovery()"
+                  .formatted(delayMillis, RELOADED_CONDITION))
           .toList();
 
   private static final String RELOAD_ERROR_SQL =
@@ -168,16 +169,30 @@ final class ConfigurationFence {
       throws SQLException {
     List<String> statements = new ArrayList<>(List.of(first));
     statements.addAll(AWAIT_RELOAD_STATEMENTS);
-    statements.add("select (%s), %s".formatted(last, RELOADED_CONDITION));
-    OptionalInt resultAfterReload =
+    statements.add(
+        "select (%s), %s, pg_is_in_recovery(), now()::text".formatted(last, RELOADED_CONDITION));
+    record Reload(int result, boolean done, boolean standby, String requestedAt) {}
+    Reload reload =
         NodeSql.roundTrip(
             connection,
-            row -> row.getBoolean(2) ? OptionalInt.of(row.getInt(1)) : OptionalInt.empty(),
+            row ->
+                new Reload(row.getInt(1), row.getBoolean(2), row.getBoolean(3), row.getString(4)),
             statements.toArray(String[]::new));
-    if (resultAfterReload.isEmpty()) {
-      throw new SQLException(text(connection, RELOAD_FAILURE_REASON_SQL));
+    if (reload.done()) {
+      return reload.result();
     }
-    return resultAfterReload.getAsInt();
+    if (reload.standby()
+        && Poller.await(
+            Duration.ofSeconds(1),
+            () ->
+                NodeSql.returnsRow(
+                    connection,
+                    "select where pg_conf_load_time() > ?::timestamptz",
+                    reload.requestedAt()))) {
+      return reload.result()
+          + NodeSql.roundTrip(connection, row -> row.getInt(1), "select (" + last + ")");
+    }
+    throw new SQLException(text(connection, RELOAD_FAILURE_REASON_SQL));
   }
 
   /** Fails if the configuration files cannot be read. */
@@ -247,7 +262,7 @@ final class ConfigurationFence {
         node,
         connection -> {
           if (text(connection, FENCE_ACTIVE_SQL).equals("t")) {
-            return makeWritable(connection) && awaitReload(connection, "1", RELOAD_SQL) == 1;
+            return makeWritable(connection) && awaitReload(connection, "1", RELOAD_SQL) > 0;
           }
           return text(connection, HAS_FILE_ERRORS_SQL).equals("t") || makeWritable(connection);
         });

@@ -1,7 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
 import static org.failoverdashboard.common.postgres.Sql.execute;
-import static org.failoverdashboard.failover.internal.servers.NodeSql.parseLsn;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
 import java.sql.Connection;
@@ -14,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.Transactions;
@@ -23,17 +21,14 @@ import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.ParallelExecutor;
-import org.failoverdashboard.core.plan.PromotionTimeoutException;
 import org.failoverdashboard.core.supervise.ObservedNodeState;
-import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
 
 /**
- * Implements the node operations over JDBC. It handles promotion and test writes itself, and
- * delegates the rest to {@link WalReceiverControl}, {@link PrimaryConninfoEditor}, {@link
+ * Implements the node operations over JDBC. It handles test writes itself, and delegates the rest
+ * to {@link StandbyPromoter}, {@link WalReceiverControl}, {@link PrimaryConninfoEditor}, {@link
  * ConfigurationFence} and {@link PrimaryQuiescer}.
  */
 public final class JdbcNodeOperations implements NodeOperations {
@@ -49,83 +44,6 @@ public final class JdbcNodeOperations implements NodeOperations {
                 where name = 'primary_conninfo' and sourcefile like '%/postgresql.auto.conf'
                 order by seqno desc limit 1), current_setting('primary_conninfo'))\
       """;
-
-  /** Does nothing if the standby has been reattached. */
-  private static final String PROMOTE_SQL =
-      "select pg_promote(false) where pg_is_in_recovery() and " + UPSTREAM_SQL + " = ''";
-
-  /** The wait event for the shutdown of slot synchronization. */
-  private static final String SLOT_SYNC_WAIT_EVENT = "/ReplicationSlotsyncShutdown";
-
-  /**
-   * Terminates slot synchronization. A promotion waits for it, and before 17.10 and 18.4 it waits
-   * for the former primary until TCP times out (PostgreSQL's slotsync.c, {@code ShutDownSlotSync}).
-   * Only a superuser can terminate the worker.
-   */
-  private static final String TERMINATE_SLOT_SYNC_SQL =
-      """
-      if i % 5 = 0 then
-          if {startup} like '%{awaits}' then
-            perform pg_terminate_backend(pid) from pg_stat_activity
-            where backend_type = 'slotsync worker' and current_setting('is_superuser')::bool
-              or backend_type = 'client backend' and wait_event = 'LibpqwalreceiverReceive'
-                and {may};
-          end if;
-        end if;
-      """
-          .replace("{startup}", ReplayProgress.STARTUP_WAIT_SQL)
-          .replace("{awaits}", SLOT_SYNC_WAIT_EVENT)
-          .replace("{may}", ConfigurationFence.TERMINABLE_CONDITION);
-
-  /**
-   * Terminates sessions that may cause a recovery conflict, which can block promotion or repointing
-   * indefinitely (PostgreSQL manual, 26.4.2). Any session in a transaction or without activity
-   * tracking may be the cause. Those of superusers need the function from roles.sql. The wait loop
-   * also ends, because it is a transaction itself.
-   */
-  static final String TERMINATE_CONFLICTS_SQL =
-      """
-      if i % 10 = 0 then
-          if {startup} ~ '{conflict}' then
-            begin
-              perform pg_terminate_backend(pid) from pg_stat_activity
-              where backend_type = 'client backend' and usesysid is not null
-                and (xact_start is not null or state = 'disabled')
-                and not (application_name = 'failover-dashboard' and usename = session_user)
-                and (current_setting('is_superuser')::bool
-                  or not exists (select from pg_roles where oid = usesysid and rolsuper));
-              if {unblock} then
-                perform failover_act.unblock_replay();
-              end if;
-            exception when insufficient_privilege then null;
-            end;
-            enough := clock_timestamp();
-          end if;
-        end if\
-      """
-          .replace("{startup}", ReplayProgress.STARTUP_WAIT_SQL)
-          .replace("{unblock}", PrivilegeQueries.CAN_UNBLOCK_REPLAY_SQL)
-          .replace("{conflict}", ReplayProgress.CONFLICT_REGEX);
-
-  private static final String AWAIT_PROMOTION_SQL =
-      NodeSql.waitUntil(
-          "not pg_is_in_recovery()", TERMINATE_SLOT_SYNC_SQL + TERMINATE_CONFLICTS_SQL);
-
-  private static final String PROMOTION_STATUS_SQL =
-      """
-      select case when pg_is_in_recovery() then null else pg_current_wal_lsn()::text end,
-             case when pg_is_in_recovery() then null
-               else ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int end,
-             pg_is_in_recovery() and %s <> ''
-      """
-          .formatted(UPSTREAM_SQL);
-
-  private static final String RECOVERY_STATUS_SQL =
-      """
-      select pg_last_wal_receive_lsn()::text, pg_last_wal_replay_lsn()::text, %s,
-             current_setting('recovery_min_apply_delay')
-      """
-          .formatted(ReplayProgress.STARTUP_WAIT_SQL);
 
   /** The aggregate makes the server read the position after the sessions. */
   private static final String WAITING_COMMITS_SQL =
@@ -148,7 +66,7 @@ public final class JdbcNodeOperations implements NodeOperations {
   private final ConfigurationFence fence;
   private final WalSenderBlocker walSenderBlocker;
   private final PrimaryQuiescer primaryQuiescer;
-  private final Function<Node, Lsn> previousPosition;
+
   private final Time time;
 
   public JdbcNodeOperations(
@@ -159,7 +77,7 @@ public final class JdbcNodeOperations implements NodeOperations {
     this(
         connections,
         observedState::isDown,
-        observedState::timeline,
+        observedState::lastState,
         observedState::minimumPosition,
         walSenderBlocker,
         time);
@@ -167,18 +85,18 @@ public final class JdbcNodeOperations implements NodeOperations {
 
   /**
    * @param isGone whether a node is proven to be down
-   * @param observedTimeline the highest timeline observed on a node
+   * @param lastState a node's last observed state
    * @param previousPosition the WAL position that a standby is known to have reached
    */
   JdbcNodeOperations(
       NodeConnections connections,
       Predicate<Node> isGone,
-      ToIntFunction<Node> observedTimeline,
+      Function<Node, Optional<ServerState>> lastState,
       Function<Node, Lsn> previousPosition,
       WalSenderBlocker walSenderBlocker,
       Time time) {
     this.sql = new NodeSql(connections, isGone);
-    this.walReceiverControl = new WalReceiverControl(sql, observedTimeline, time);
+    this.walReceiverControl = new WalReceiverControl(sql, lastState, previousPosition, time);
     this.conninfoEditor = new PrimaryConninfoEditor(sql, walReceiverControl, time);
     this.cascades = new CascadeConnector(sql, time);
     this.time = time;
@@ -186,7 +104,6 @@ public final class JdbcNodeOperations implements NodeOperations {
     this.walSenderBlocker = walSenderBlocker;
     this.primaryQuiescer =
         new PrimaryQuiescer(sql, new VirtualThreadExecutor(Thread.ofVirtual().factory()), time);
-    this.previousPosition = previousPosition;
   }
 
   /** Holds state from the detach that saves the promotion a round trip. */
@@ -203,8 +120,7 @@ public final class JdbcNodeOperations implements NodeOperations {
   public StandbyPosition detach(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
     ParallelExecutor.Pending<String> writerCheck = primaryQuiescer.startWriterCheck(standby);
-    StandbyPosition standbyPosition =
-        walReceiverControl.detach(standby, timeout).checkedAgainst(previousPosition.apply(standby));
+    StandbyPosition standbyPosition = walReceiverControl.detach(standby, timeout);
     PrimaryQuiescer.rejectActiveWriters(writerCheck.await());
     return standbyPosition;
   }
@@ -212,86 +128,36 @@ public final class JdbcNodeOperations implements NodeOperations {
   @Override
   public StandbyPosition pauseReplication(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    return walReceiverControl
-        .pause(standby, timeout)
-        .checkedAgainst(previousPosition.apply(standby));
+    return walReceiverControl.pause(standby, timeout);
   }
 
   @Override
   public StandbyPosition awaitPromotable(StandbyPosition detachedPosition, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    Node standby = detachedPosition.node();
-    return walReceiverControl
-        .awaitPromotable(standby, timeout)
-        .checkedAgainst(previousPosition.apply(standby));
+    return walReceiverControl.awaitPromotable(detachedPosition.node(), timeout);
   }
 
-  /**
-   * Normally takes one round trip. Later ones do not repeat the promotion, because this instance
-   * may have lost the lease.
-   */
+  @Override
+  public StandbyPosition awaitReplay(
+      StandbyPosition detachedPosition, boolean endConflicts, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    return walReceiverControl.awaitReplay(detachedPosition, endConflicts, timeout);
+  }
+
   @Override
   public Promoted promote(Node standby, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    return promote(standby, Lsn.ZERO, timeout);
+  }
+
+  @Override
+  public Promoted promote(Node standby, Lsn requiredPosition, Duration timeout)
       throws NodeOperationException, InterruptedException {
     if (!walReceiverControl.consumeWritableAtDetach(standby)) {
       // It may still be fenced from its time as a primary.
       sql.run(standby, ConfigurationFence::makeWritable);
     }
-    Answer answer =
-        sql.run(standby, connection -> awaitPromotionStatus(connection, List.of(PROMOTE_SQL)));
-    long deadline = time.nanoTime() + timeout.toNanos();
-    while (answer.timeline() == 0 && !answer.refused() && time.nanoTime() - deadline < 0) {
-      time.sleep(POLL_INTERVAL);
-      answer = sql.run(standby, connection -> awaitPromotionStatus(connection, List.of()));
-    }
-    if (answer.refused()) {
-      throw new NodeOperationException(
-          false, standby.name() + " was not promoted because its primary_conninfo is set again");
-    }
-    if (answer.timeline() == 0) {
-      throw new PromotionTimeoutException(
-          "%s is still in recovery %d ms after the promotion request: %s"
-              .formatted(
-                  standby.name(),
-                  timeout.toMillis(),
-                  sql.run(standby, JdbcNodeOperations::describeRecoveryWait)));
-    }
-    return new Promoted(answer.timeline(), answer.position());
-  }
-
-  /** Timeline 0 while it is still in recovery. */
-  private record Answer(int timeline, Lsn position, boolean refused) {}
-
-  private static Answer awaitPromotionStatus(Connection connection, List<String> first)
-      throws SQLException {
-    return NodeSql.roundTripWaiting(
-        connection,
-        row -> new Answer(row.getInt(2), parseLsn(row.getString(1)), row.getBoolean(3)),
-        first,
-        AWAIT_PROMOTION_SQL,
-        PROMOTION_STATUS_SQL);
-  }
-
-  private static String describeRecoveryWait(Connection connection) throws SQLException {
-    return NodeSql.roundTrip(
-        connection,
-        row -> {
-          if (String.valueOf(row.getString(3)).endsWith(SLOT_SYNC_WAIT_EVENT)) {
-            return "its slot sync worker waits for the old primary; end it there as a superuser: "
-                + "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
-                + " WHERE backend_type = 'slotsync worker'";
-          }
-          Lsn receivedLsn = parseLsn(row.getString(1));
-          Lsn replayedLsn = parseLsn(row.getString(2));
-          String waitReason =
-              ReplayProgress.of(receivedLsn, replayedLsn, row.getString(3), row.getString(4))
-                  .heldUpBy();
-          long unreplayedBytes = receivedLsn.bytesAheadOf(replayedLsn);
-          return waitReason == null
-              ? "it has %d bytes of WAL to replay".formatted(unreplayedBytes)
-              : waitReason;
-        },
-        RECOVERY_STATUS_SQL);
+    return new StandbyPromoter(sql, time).promote(standby, requiredPosition, timeout);
   }
 
   /**

@@ -185,12 +185,16 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
   }
 
   private static boolean recreateSlot(Connection connection, String slot) throws SQLException {
-    return NodeSql.roundTripWaiting(
-        connection,
-        row -> row.getRow() > 0,
-        List.of(TERMINATE_READER_SQL.replace("{slot}", slot)),
-        NodeSql.waitUntil(SLOT_INACTIVE_CONDITION.replace("{slot}", slot)),
-        RECREATE_SLOT_SQL.replace("{slot}", slot));
+    // A primary waits on the server, so that the slot is replaced before its reader reconnects.
+    return NodeSql.<Boolean>roundTripWaiting(
+            connection,
+            row -> row.getRow() > 0,
+            List.of(TERMINATE_READER_SQL.replace("{slot}", slot)),
+            NodeSql.waitUntil(SLOT_INACTIVE_CONDITION.replace("{slot}", slot)),
+            RECREATE_SLOT_SQL.replace("{slot}", slot))
+        || Poller.await(
+            Poller.SHORT_TIMEOUT,
+            () -> NodeSql.returnsRow(connection, RECREATE_SLOT_SQL.replace("{slot}", slot)));
   }
 
   /** Ensures that the slot exists and is valid. */

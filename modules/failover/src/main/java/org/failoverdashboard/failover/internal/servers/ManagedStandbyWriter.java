@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import java.time.Duration;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -16,10 +17,9 @@ import org.failoverdashboard.core.plan.NodeOperations;
  * so each change marks its session, which any later change or fence terminates.
  */
 final class ManagedStandbyWriter {
-  /** Bounds each wait to about half a second plus the round trips. */
-  private static final int MAX_POLLS = 25;
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(1);
 
-  /**
+/**
    * Whether no commit is acknowledged under an earlier setting any more. Each WAL sender reloads by
    * itself. After an empty list, commits wait only once the checkpointer has reloaded (PostgreSQL's
    * syncrep.c, {@code SyncRepUpdateSyncStandbysDefined}), which it does before it sleeps.
@@ -84,7 +84,7 @@ final class ManagedStandbyWriter {
       return Optional.empty();
     }
     // A process that was just signaled still shows its previous wait event.
-    sleepBetweenPolls(session);
+    Sql.execute(session, "select pg_sleep(0.02)");
     Optional<Lsn> appliedLsn =
         awaitValue(session, SETTING_APPLIED_SQL, "t")
             ? Optional.of(Lsn.parse(NodeSql.text(session, "select pg_current_wal_flush_lsn()")))
@@ -122,16 +122,6 @@ final class ManagedStandbyWriter {
 
   private static boolean awaitValue(Connection session, String query, String expected)
       throws SQLException {
-    for (int i = 0; i < MAX_POLLS; i++) {
-      if (NodeSql.text(session, query).equals(expected)) {
-        return true;
-      }
-      sleepBetweenPolls(session);
-    }
-    return false;
-  }
-
-  private static void sleepBetweenPolls(Connection session) throws SQLException {
-    Sql.execute(session, "select pg_sleep(0.02)");
+    return Poller.await(WAIT_TIMEOUT, () -> NodeSql.text(session, query).equals(expected));
   }
 }

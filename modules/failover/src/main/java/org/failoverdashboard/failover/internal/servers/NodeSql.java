@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.RecoveryConflicts;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.core.plan.NodeOperationException;
@@ -48,7 +49,8 @@ public final class NodeSql {
 
   <T> T run(Node node, Duration timeout, NodeConnections.Work<T> work)
       throws NodeOperationException {
-    return translateErrors(node, () -> connections.with(node, timeout, work));
+    return translateErrors(
+        node, () -> RecoveryConflicts.retry(() -> connections.with(node, timeout, work)));
   }
 
   /**
@@ -56,7 +58,11 @@ public final class NodeSql {
    * depends on this work.
    */
   <T> T runOnNewConnection(Node node, NodeConnections.Work<T> work) throws NodeOperationException {
-    return translateErrors(node, () -> connections.withNewConnection(node, QUERY_TIMEOUT, work));
+    return translateErrors(
+        node,
+        () ->
+            RecoveryConflicts.retry(
+                () -> connections.withNewConnection(node, QUERY_TIMEOUT, work)));
   }
 
   /** Runs the work in the given database. */
@@ -92,6 +98,12 @@ public final class NodeSql {
 
   static Lsn parseLsn(@Nullable String text) {
     return text == null ? Lsn.ZERO : Lsn.parse(text);
+  }
+
+  /** Waits briefly for a condition on a server in any role, and returns whether it holds. */
+  static boolean awaitCondition(Connection connection, String condition) throws SQLException {
+    return Poller.await(
+        Poller.SHORT_TIMEOUT, () -> returnsRow(connection, "select where " + condition));
   }
 
   /** Returns whether the query has a row. */
@@ -150,7 +162,7 @@ public final class NodeSql {
 
   /**
    * Builds a statement that waits up to 500 ms for a condition, which avoids polling over the
-   * network.
+   * network. It returns at once on a standby, which needs a {@link Poller}.
    */
   static String waitUntil(String condition) {
     return waitUntil(condition, "null");
@@ -171,7 +183,7 @@ public final class NodeSql {
       for i in 1..250 loop
         perform pg_stat_clear_snapshot();
         %s;
-        exit when %s or clock_timestamp() > enough;
+        exit when %s or clock_timestamp() > enough or pg_is_in_recovery();
         perform pg_sleep(0.002);
       end loop;
     end $$\

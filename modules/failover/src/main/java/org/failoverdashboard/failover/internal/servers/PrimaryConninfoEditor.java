@@ -3,7 +3,6 @@ package org.failoverdashboard.failover.internal.servers;
 import static org.failoverdashboard.common.postgres.AlterSystem.RELOAD_SQL;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.escapeLiteral;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
-import static org.failoverdashboard.failover.internal.servers.WalReceiverControl.RECEIVING_CONDITION;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -11,16 +10,16 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
-import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
+import org.failoverdashboard.core.plan.ReplayPendingException;
 import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.postgresql.util.PSQLException;
@@ -28,8 +27,6 @@ import org.postgresql.util.PSQLException;
 /** Reads, repoints and restores the {@code primary_conninfo} of standbys. */
 final class PrimaryConninfoEditor {
   private static final Logger LOG = System.getLogger(PrimaryConninfoEditor.class.getName());
-
-  private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
 
   /**
    * Whether the upstream accepted the stream. {@code pg_stat_wal_receiver} shows "streaming" even
@@ -65,25 +62,6 @@ final class PrimaryConninfoEditor {
                      where name = 'primary_conninfo' and source = 'command line'), ({unread})
       """
           .replace("{manager}", DETECT_MANAGER_SQL);
-
-  /** Occasionally reloads within {@link NodeSql#waitUntil}, to end the standby's retry wait. */
-  static final String END_RETRY_WAIT_SQL =
-      """
-      if i in (10, 20, 40, 80, 200) then
-            if not %s then
-              perform pg_reload_conf();
-            end if;
-          end if\
-      """
-          .formatted(RECEIVING_CONDITION);
-
-  private static final String STATUS_STREAMING = "streams";
-
-  /** The node is a returned former primary, which is fenced separately. */
-  private static final String STATUS_PRIMARY = "primary";
-
-  /** Its replay waits for sessions of clients. */
-  private static final String STATUS_BLOCKED = "held up";
 
   /** Ignores short waits, which another standby may still end. */
   private static final String AWAITED_STANDBYS_SQL =
@@ -195,27 +173,39 @@ final class PrimaryConninfoEditor {
     if (!slotName.isEmpty()) {
       ensureSlot(standby, slotName, primary);
     }
-    long deadline = time.nanoTime() + timeout.toNanos();
-    String assistSql = END_RETRY_WAIT_SQL;
-    while (time.nanoTime() - deadline < 0) {
-      String currentAssistSql = assistSql;
-      String streamingStatus =
-          sql.run(standby, connection -> awaitStreaming(connection, after, currentAssistSql));
-      if (streamingStatus.equals(STATUS_STREAMING)) {
-        return;
-      }
-      if (streamingStatus.equals(STATUS_PRIMARY)) {
+    String streaming =
+        "exists (select from pg_stat_wal_receiver where received_tli > %d) and %s"
+            .formatted(after, CONNECTED_CONDITION);
+    Poller poller = new Poller(time, timeout);
+    Lsn replayed = null;
+    do {
+      boolean assist = poller.isAssistDue();
+      StreamStatus status =
+          sql.run(standby, connection -> StreamStatus.read(connection, streaming, assist));
+      ReplaySql.Reading replay = status.replay();
+      if (!status.inRecovery()) {
         throw new NodeOperationException(false, standby.name() + " is not a standby any more");
       }
-      assistSql =
-          streamingStatus.equals(STATUS_BLOCKED) && isAwaitedByCommit(standby, upstream, primary)
-              ? END_RETRY_WAIT_SQL + ";\n" + JdbcNodeOperations.TERMINATE_CONFLICTS_SQL
-              : END_RETRY_WAIT_SQL;
-      if (!slotName.isEmpty() && yieldSlotIfInUse(slotName, standby, primary)) {
-        slotName = "";
+      if (status.reached()) {
+        return;
       }
-      time.sleep(RETRY_INTERVAL);
-    }
+      // With a receiver, it is fetching the end of the old timeline, which is usually short.
+      if (poller.hasWaited(ReplaySql.PROGRESS_INTERVAL)
+          && replayed != null
+          && replay.replayed().compareTo(replayed) > 0
+          && (!status.receiving() || poller.hasWaited(timeout.dividedBy(2)))) {
+        throw new ReplayPendingException(standby, replay.walEnd().bytesAheadOf(replay.replayed()));
+      }
+      replayed = replay.replayed();
+      if (assist && poller.hasWaited(Poller.SHORT_TIMEOUT)) {
+        if (replay.isConflict() && isAwaitedByCommit(standby, upstream, primary)) {
+          sql.run(standby, connection -> ReplaySql.unblock(connection, replay));
+        }
+        if (!slotName.isEmpty() && yieldSlotIfInUse(slotName, standby, primary)) {
+          slotName = "";
+        }
+      }
+    } while (poller.next());
     throw new NodeOperationException(
         false, standby.name() + " does not stream after " + timeout.toMillis() + " ms");
   }
@@ -291,7 +281,7 @@ final class PrimaryConninfoEditor {
       throws NodeOperationException {
     String slotReader = findSlotReader(slot, primary);
     if (slotReader.isEmpty()
-        || sql.run(standby, PrimaryConninfoEditor::isConnected)
+        || sql.run(standby, connection -> NodeSql.awaitCondition(connection, CONNECTED_CONDITION))
         || !slotReader.equals(findSlotReader(slot, primary))) {
       return false;
     }
@@ -313,15 +303,6 @@ final class PrimaryConninfoEditor {
     } catch (NodeOperationException failure) {
       return "";
     }
-  }
-
-  private static boolean isConnected(Connection connection) throws SQLException {
-    return NodeSql.roundTripWaiting(
-        connection,
-        row -> row.getBoolean(1),
-        List.of(),
-        NodeSql.waitUntil(CONNECTED_CONDITION),
-        "select " + CONNECTED_CONDITION);
   }
 
   private void streamWithoutSlot(Node standby, String slot, String reason, String remedy)
@@ -353,42 +334,6 @@ final class PrimaryConninfoEditor {
   private static boolean isPermissionDenied(NodeOperationException failure) {
     return failure.getCause() instanceof SQLException sqlError
         && INSUFFICIENT_PRIVILEGE.equals(sqlError.getSQLState());
-  }
-
-  /**
-   * Waits until the standby streams a later timeline.
-   *
-   * <p>If the upstream changed while the receiver was starting, the standby sleeps for {@code
-   * wal_retrieve_retry_interval}. A reload ends that sleep, but affects every process and is used
-   * only then.
-   *
-   * @param assistSql statements to run during the wait
-   * @return {@link #STATUS_STREAMING}, {@link #STATUS_PRIMARY}, {@link #STATUS_BLOCKED}, or another
-   *     value while in progress
-   */
-  private static String awaitStreaming(Connection connection, int after, String assistSql)
-      throws SQLException {
-    String streamingCondition =
-        "exists (select from pg_stat_wal_receiver where received_tli > %d) and %s"
-            .formatted(after, CONNECTED_CONDITION);
-    return NodeSql.roundTripWaiting(
-        connection,
-        row -> String.valueOf(row.getString(1)),
-        List.of(),
-        NodeSql.waitUntil(streamingCondition, assistSql),
-        """
-        select case when not pg_is_in_recovery() then '%s'
-          when %s then '%s' when %s ~ '%s' then '%s'
-          when not %s then pg_reload_conf()::text end
-        """
-            .formatted(
-                STATUS_PRIMARY,
-                streamingCondition,
-                STATUS_STREAMING,
-                ReplayProgress.STARTUP_WAIT_SQL,
-                ReplayProgress.CONFLICT_REGEX,
-                STATUS_BLOCKED,
-                RECEIVING_CONDITION));
   }
 
   /**

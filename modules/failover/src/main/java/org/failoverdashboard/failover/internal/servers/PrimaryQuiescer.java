@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.plan.NodeOperationException;
@@ -342,13 +343,18 @@ final class PrimaryQuiescer {
   /** Waits for the position or the timeout, and returns the standby's flush position. */
   Lsn awaitCatchUp(Node standby, Lsn position, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    String waitSql = NodeSql.waitUntil("pg_last_wal_receive_lsn() >= '" + position + "'::pg_lsn");
-    long deadline = time.nanoTime() + timeout.toNanos();
-    Lsn flushedLsn = sql.run(standby, connection -> awaitReceivedLsn(connection, waitSql));
-    while (flushedLsn.compareTo(position) < 0 && time.nanoTime() - deadline < 0) {
-      time.sleep(POLL_INTERVAL);
-      flushedLsn = sql.run(standby, connection -> awaitReceivedLsn(connection, waitSql));
-    }
+    Poller poller = new Poller(time, timeout);
+    Lsn flushedLsn;
+    do {
+      flushedLsn =
+          sql.run(
+              standby,
+              connection ->
+                  Sql.one(
+                      connection,
+                      "select pg_last_wal_receive_lsn()::text",
+                      row -> parseLsn(row.getString(1))));
+    } while (flushedLsn.compareTo(position) < 0 && poller.next());
     Quiet lastQuiesce = quiet;
     if (lastQuiesce != null
         && lastQuiesce.end().equals(position)
@@ -397,15 +403,6 @@ final class PrimaryQuiescer {
                 .formatted(primary.getKey().name(), primary.getValue()));
       }
     }
-  }
-
-  private static Lsn awaitReceivedLsn(Connection connection, String waitSql) throws SQLException {
-    return NodeSql.roundTripWaiting(
-        connection,
-        row -> parseLsn(row.getString(1)),
-        List.of(),
-        waitSql,
-        "select pg_last_wal_receive_lsn()::text");
   }
 
   /** Reverts {@link #quiesce} if it was applied in this term. */

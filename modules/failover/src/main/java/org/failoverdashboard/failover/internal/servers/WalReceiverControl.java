@@ -2,27 +2,32 @@ package org.failoverdashboard.failover.internal.servers;
 
 import static org.failoverdashboard.common.postgres.AlterSystem.RELOAD_SQL;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.escapeLiteral;
-import static org.failoverdashboard.failover.internal.servers.NodeSql.parseLsn;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.domain.ReplayRules;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.TimelineProof;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.monitoring.api.sql.StandbyTimelineSql;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -34,41 +39,18 @@ import org.jspecify.annotations.Nullable;
  * PrimaryConninfoEditor} reattaches them.
  */
 final class WalReceiverControl {
-  /** Faster polling would slow down the promotion on a small host. */
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(3);
+  /** Each query can hold up the replay of a backlog for a millisecond or two. */
+  private static final Duration BACKLOG_POLL_INTERVAL = Duration.ofMillis(100);
+
+  /** A smaller backlog is usually replayed within that interval. */
+  private static final long LARGE_BACKLOG_BYTES = 8 << 20;
 
   /** A receiver that is only connecting is not in {@code pg_stat_wal_receiver} yet. */
   static final String RECEIVING_CONDITION =
       "exists (select from pg_stat_get_activity(null) where backend_type = 'walreceiver')";
 
-  /**
-   * True when the local WAL is replayed and the archive has no more (PostgreSQL's xlogrecovery.c,
-   * {@code WaitForWALToBecomeAvailable}). An archive fetch is awaited for 200 ms, and then counts
-   * as slow.
-   */
-  private static final String SETTLED_CONDITION =
-      """
-      (select coalesce(
-                (pg_last_wal_receive_lsn() is not null or startup.event ~ '/Recovery(WalS|Retr)')
-                and (i > 100 or current_setting('restore_command') = ''
-                  or startup.event like '%%/RecoveryRetrieveRetryInterval'), true)
-       from (select %s as event) startup)\
-      """
-          .formatted(ReplayProgress.STARTUP_WAIT_SQL);
-
-  private static final String AWAIT_SETTLED_SQL =
-      NodeSql.waitUntil(
-          SETTLED_CONDITION,
-          """
-          if %s then
-                exit when clock_timestamp() > enough;
-                perform pg_sleep(0.002);
-                continue;
-              end if;
-              exit when pg_last_wal_receive_lsn() is not null
-                and current_setting('restore_command') = ''\
-          """
-              .formatted(RECEIVING_CONDITION));
+  /** An archive fetch that takes longer counts as slow. */
+  private static final Duration ARCHIVE_TIMEOUT = Duration.ofMillis(250);
 
   /** Terminates the WAL senders for these standby names, and returns their PIDs. */
   private static final String TERMINATE_SENDERS_SQL =
@@ -105,17 +87,23 @@ final class WalReceiverControl {
   private static final String STATUS_WITHOUT_FILES_SQL = buildStatusSql("null");
 
   private final NodeSql sql;
-  private final ToIntFunction<Node> observedTimeline;
+  private final Function<Node, Optional<ServerState>> lastState;
+  private final Function<Node, Lsn> previousPosition;
   private final Time time;
   private final Set<NodeId> pausedNodes = ConcurrentHashMap.newKeySet();
   private final Set<NodeId> writableAtDetach = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param observedTimeline the highest timeline a node was ever seen on
+   * @param previousPosition the WAL position that a standby is known to have reached
    */
-  WalReceiverControl(NodeSql sql, ToIntFunction<Node> observedTimeline, Time time) {
+  WalReceiverControl(
+      NodeSql sql,
+      Function<Node, Optional<ServerState>> lastState,
+      Function<Node, Lsn> previousPosition,
+      Time time) {
     this.sql = sql;
-    this.observedTimeline = observedTimeline;
+    this.lastState = lastState;
+    this.previousPosition = previousPosition;
     this.time = time;
   }
 
@@ -124,9 +112,9 @@ final class WalReceiverControl {
     return """
     select pg_is_in_recovery(),
            activity.receives or receiver.pid is not null,
-           pg_last_wal_receive_lsn()::text,
-           pg_last_wal_replay_lsn()::text,
-           greatest(%s, %s),
+           pg_last_wal_receive_lsn()::text as received,
+           pg_last_wal_replay_lsn()::text as replayed,
+           greatest(activity.recorded_timeline, %s),
            pg_is_in_recovery() and pg_is_wal_replay_paused(),
            not current_setting('default_transaction_read_only')::bool and not %s and not %s,
            activity.startup,
@@ -134,23 +122,26 @@ final class WalReceiverControl {
            %s,
            case when receiver.sender_port between 1 and 65535 and receiver.sender_host <> ''
              then receiver.sender_host end,
-           receiver.sender_port
-    from (select %s as receives, %s as startup offset 0) activity
+           receiver.sender_port,
+           activity.recorded_timeline,
+           current_setting('restore_command') <> '' as restores,
+           pg_postmaster_start_time() as started_at
+    from (select %s as receives, %s as startup, %s as recorded_timeline offset 0) activity
     left join pg_stat_wal_receiver receiver on true
     """
         .formatted(
-            StandbyTimelineSql.CONTROL_FILE_TIMELINE_SQL,
             receivedTimelineSql,
             ServerSettingsSql.READ_ONLY_OVERRIDDEN_SQL,
             ServerSettingsSql.IS_FENCED_SQL,
             APPLY_DELAY_SQL,
             RECEIVING_CONDITION,
-            ReplayProgress.STARTUP_WAIT_SQL);
+            ReplayProgress.STARTUP_WAIT_SQL,
+            StandbyTimelineSql.CONTROL_FILE_TIMELINE_SQL);
   }
 
   /**
-   * Detaches a standby, normally in one round trip. Waits for the replay of local WAL, but not for
-   * a paused standby or a long apply delay, whose receiver keeps running.
+   * Detaches a standby, in one round trip if its stream has ended. Waits for the replay of local
+   * WAL, but not for a paused standby or a long apply delay, whose receiver keeps running.
    */
   StandbyPosition detach(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
@@ -159,12 +150,8 @@ final class WalReceiverControl {
             standby,
             connection ->
                 readStatus(connection, AlterSystem.statement("primary_conninfo", ""), RELOAD_SQL));
-    long deadline = time.nanoTime() + timeout.toNanos();
-    while (!detachStatus.isSettled()
-        && !detachStatus.paused()
-        && detachStatus.sleeps().compareTo(timeout) < 0
-        && time.nanoTime() - deadline < 0) {
-      time.sleep(POLL_INTERVAL);
+    Poller poller = new Poller(time, timeout);
+    while (detachStatus.maySettle(poller, timeout) && poller.next()) {
       detachStatus = sql.run(standby, WalReceiverControl::readStatus);
     }
     if (!detachStatus.inRecovery()) {
@@ -181,7 +168,7 @@ final class WalReceiverControl {
     if (detachStatus.writable()) {
       writableAtDetach.add(standby.id());
     }
-    return buildStatusSql(standby, detachStatus);
+    return toPosition(standby, detachStatus);
   }
 
   /**
@@ -207,7 +194,7 @@ final class WalReceiverControl {
       time.sleep(RECEIVER_START_DELAY);
       DetachStatus status = sql.run(standby, WalReceiverControl::readStatus);
       if (paused && status.paused() && !status.receiving()) {
-        return buildStatusSql(standby, status);
+        return toPosition(standby, status);
       }
     }
     throw new NodeOperationException(
@@ -223,18 +210,30 @@ final class WalReceiverControl {
     }
   }
 
-  private StandbyPosition buildStatusSql(Node standby, DetachStatus detachStatus) {
-    int timeline = Math.max(detachStatus.timeline(), observedTimeline.applyAsInt(standby));
+  private StandbyPosition toPosition(Node standby, DetachStatus detachStatus) {
+    ServerState before = lastState.apply(standby).orElse(null);
+    TimelineProof proof =
+        before == null
+            ? detachStatus.recovery().timelineProof()
+            : TimelineProof.merge(
+                before,
+                before.startedAt().equals(detachStatus.startedAt()),
+                detachStatus.timeline(),
+                detachStatus.recovery());
+    Lsn knownPosition = previousPosition.apply(standby);
     return new StandbyPosition(
-        standby,
-        detachStatus.position(),
-        timeline,
-        detachStatus.paused(),
-        detachStatus.recovery().complete()
-            ? StandbyPosition.Extent.WHOLE
-            : StandbyPosition.Extent.REPLAYING,
-        detachStatus.recovery().heldUpBy(),
-        detachStatus.receiving() ? detachStatus.from() : null);
+            standby,
+            detachStatus.replay().walEnd(),
+            Math.max(detachStatus.timeline(), before == null ? 0 : before.provenTimeline()),
+            detachStatus.paused(),
+            detachStatus.recovery().complete()
+                ? StandbyPosition.Extent.WHOLE
+                : StandbyPosition.Extent.REPLAYING,
+            detachStatus.recovery().heldUpBy(),
+            detachStatus.receiving() ? detachStatus.from() : null,
+            TimelineProof.statusOf(proof),
+            detachStatus.replay().backlog(knownPosition))
+        .checkedAgainst(knownPosition);
   }
 
   /** Disconnects detached standbys whose blocked replay keeps their receivers running. */
@@ -276,13 +275,39 @@ final class WalReceiverControl {
   /** Does not reload, because that would repeat the archive requests. */
   StandbyPosition awaitPromotable(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    long deadline = time.nanoTime() + timeout.toNanos();
+    Poller poller = new Poller(time, timeout);
     DetachStatus detachStatus = sql.run(standby, WalReceiverControl::readStatus);
-    while (detachStatus.recovery().heldUpBy() != null && time.nanoTime() - deadline < 0) {
-      time.sleep(POLL_INTERVAL);
+    while (detachStatus.recovery().heldUpBy() != null && poller.next()) {
       detachStatus = sql.run(standby, WalReceiverControl::readStatus);
     }
-    return buildStatusSql(standby, detachStatus);
+    return toPosition(standby, detachStatus);
+  }
+
+  /** See {@link org.failoverdashboard.core.plan.NodeOperations#awaitReplay}. */
+  StandbyPosition awaitReplay(StandbyPosition before, boolean endConflicts, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    Node standby = before.node();
+    if (before.hasBacklog() && before.replay().idle()) {
+      // After its stream has failed, a standby may sleep before it reads the rest of its local WAL.
+      sql.run(standby, connection -> text(connection, RELOAD_SQL));
+    }
+    Poller poller = new Poller(time, timeout);
+    while (true) {
+      DetachStatus status = sql.run(standby, WalReceiverControl::readStatus);
+      if (!status.inRecovery()) {
+        throw new NodeOperationException(false, standby.name() + " is not a standby any more");
+      }
+      StandbyPosition position = toPosition(standby, status);
+      if (endConflicts && poller.isAssistDue()) {
+        sql.run(standby, connection -> ReplaySql.unblock(connection, status.replay()));
+      }
+      if ((status.recovery().complete() && ReplayRules.isReady(position)) || !poller.next()) {
+        return position;
+      }
+      if (position.replay().remainingBytes() > LARGE_BACKLOG_BYTES) {
+        time.sleep(BACKLOG_POLL_INTERVAL);
+      }
+    }
   }
 
   /**
@@ -296,24 +321,40 @@ final class WalReceiverControl {
   private record DetachStatus(
       boolean inRecovery,
       boolean receiving,
-      Lsn position,
+      ReplaySql.Reading replay,
       int timeline,
       boolean paused,
       boolean writable,
       ReplayProgress recovery,
       Duration sleeps,
-      @Nullable HostPort from) {
-    /** Whether further waiting would change nothing. */
-    boolean isSettled() {
-      return !inRecovery || (!receiving && recovery.complete());
+      @Nullable HostPort from,
+      boolean restores,
+      Instant startedAt) {
+    /** Whether further waiting could change the position. */
+    boolean maySettle(Poller poller, Duration timeout) {
+      if (!inRecovery) {
+        return false;
+      }
+      if (receiving || !recovery.complete()) {
+        return (!paused && sleeps.compareTo(timeout) < 0)
+            || !poller.hasWaited(Poller.SHORT_TIMEOUT);
+      }
+      // The archive may have more WAL (xlogrecovery.c, WaitForWALToBecomeAvailable).
+      return restores
+          && !ReplayProgress.isRetryWait(replay.startupWait())
+          && !poller.hasWaited(ARCHIVE_TIMEOUT);
     }
   }
 
   private static DetachStatus readStatus(Connection connection, String... first)
       throws SQLException {
     try {
-      return NodeSql.roundTripWaiting(
-          connection, WalReceiverControl::detach, List.of(first), AWAIT_SETTLED_SQL, STATUS_SQL);
+      return first.length == 0
+          ? Sql.one(connection, STATUS_SQL, WalReceiverControl::detach)
+          : NodeSql.roundTrip(
+              connection,
+              WalReceiverControl::detach,
+              Stream.concat(Stream.of(first), Stream.of(STATUS_SQL)).toArray(String[]::new));
     } catch (SQLException failure) {
       if (!isWalDirectoryDenied(failure)) {
         throw failure;
@@ -329,21 +370,27 @@ final class WalReceiverControl {
   }
 
   private static DetachStatus detach(ResultSet row) throws SQLException {
-    String receivedLsn = row.getString(3);
-    Lsn replayedLsn = parseLsn(row.getString(4));
+    ReplaySql.Reading replay = ReplaySql.Reading.from(row);
     return new DetachStatus(
         row.getBoolean(1),
         row.getBoolean(2),
-        parseLsn(receivedLsn).max(replayedLsn),
+        replay,
         row.getInt(5),
         row.getBoolean(6),
         row.getBoolean(7),
-        ReplayProgress.of(
-            receivedLsn == null ? null : parseLsn(receivedLsn),
-            replayedLsn,
-            row.getString(8),
-            row.getString(9)),
+        replay
+            .progress(row.getString(9))
+            .withTimelineProof(
+                TimelineProof.of(
+                    row.getInt(5),
+                    row.getInt("recorded_timeline"),
+                    replay.received(),
+                    null,
+                    replay.replayed(),
+                    replay.startupWait())),
         Duration.ofMillis(row.getLong(10)),
-        row.getString(11) == null ? null : new HostPort(row.getString(11), row.getInt(12)));
+        row.getString(11) == null ? null : new HostPort(row.getString(11), row.getInt(12)),
+        row.getBoolean("restores"),
+        Sql.instant(row, "started_at"));
   }
 }

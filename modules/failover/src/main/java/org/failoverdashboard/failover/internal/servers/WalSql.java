@@ -2,7 +2,6 @@ package org.failoverdashboard.failover.internal.servers;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.plan.NodeOperations;
 
@@ -52,11 +51,6 @@ final class WalSql {
 
   static boolean awaitStreamEnd(Connection connection) throws SQLException {
     String ended = "not exists (select from pg_stat_wal_receiver where status = 'streaming')";
-    return NodeSql.roundTripWaiting(
-        connection,
-        row -> row.getBoolean(1),
-        List.of(),
-        NodeSql.waitUntil(ended),
-        "select " + ended);
+    return NodeSql.awaitCondition(connection, ended);
   }
 }

@@ -273,7 +273,7 @@ final class ConfigurationFenceIT extends OldPrimary {
     String[] writeStatements = {"begin read write", "insert into t values (1)", "commit"};
     try (LabServers.Connections monitorConnections =
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password())) {
-      JdbcNodeOperations newOperations = NodeOperationsFixture.create(monitorConnections, 1, time);
+      JdbcNodeOperations newOperations = NodeOperationsFixture.create(monitorConnections, time);
       assertThatThrownBy(() -> newOperations.quiesce(node(oldPrimary), 1, TIMEOUT))
           .isInstanceOf(NodeOperationException.class)
           .hasMessageContaining("synchronous_commit = off, which overrides ALTER SYSTEM");

@@ -86,7 +86,7 @@ final class JdbcNodeOperationsIT {
     other = cluster.nodes().get(2);
     connections =
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password());
-    servers = NodeOperationsFixture.create(connections, 1, time);
+    servers = NodeOperationsFixture.create(connections, time);
     walReceiverControl = servers.walReceiverControl();
   }
 
@@ -271,7 +271,7 @@ final class JdbcNodeOperationsIT {
   @Test
   void serverSideWaitTimesOutWhenConditionQueryIsSlow() throws Exception {
     String waitSql = NodeSql.waitUntil("false", "perform pg_sleep(0.1)");
-    try (Connection connection = candidate.server().connect("postgres")) {
+    try (Connection connection = oldPrimary.server().connect("postgres")) {
       connection.createStatement().execute("set statement_timeout = '10s'");
 
       assertThat(

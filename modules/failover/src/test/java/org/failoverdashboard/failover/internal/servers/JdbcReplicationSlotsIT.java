@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -105,7 +106,7 @@ final class JdbcReplicationSlotsIT {
         .containsExactlyInAnyOrder(slotName(candidate), slotName(laggingStandby));
     assertThat(slotsOf(candidate))
         .containsExactlyInAnyOrder(slotName(oldPrimary), slotName(laggingStandby));
-    JdbcNodeOperations servers = NodeOperationsFixture.create(connections, 1, time);
+    JdbcNodeOperations servers = NodeOperationsFixture.create(connections, time);
     WalReceiverControl walReceiverControl = servers.walReceiverControl();
     String upstream = servers.upstream(node(laggingStandby)).connection();
     walReceiverControl.detach(node(laggingStandby), TIMEOUT);
@@ -137,7 +138,7 @@ final class JdbcReplicationSlotsIT {
     awaitQueryResult(candidate, "select pg_last_wal_receive_lsn() >= '" + flushLsn + "'", "t");
     execute(candidate, "alter system set synchronous_standby_names = '*'");
     execute(candidate, "select pg_reload_conf()");
-    JdbcNodeOperations servers = NodeOperationsFixture.create(connections, 1, time);
+    JdbcNodeOperations servers = NodeOperationsFixture.create(connections, time);
     WalReceiverControl walReceiverControl = servers.walReceiverControl();
     String upstream = servers.upstream(node(laggingStandby)).connection();
     oldPrimary.server().killHost();
@@ -209,7 +210,8 @@ final class JdbcReplicationSlotsIT {
 
   private void repointLaggingStandby(LabNode upstream) throws Exception {
     PrimaryConninfoEditor conninfoEditor =
-        new PrimaryConninfoEditor(sql, new WalReceiverControl(sql, _ -> 1, time), time);
+        new PrimaryConninfoEditor(
+            sql, new WalReceiverControl(sql, _ -> Optional.empty(), _ -> Lsn.ZERO, time), time);
     conninfoEditor.repoint(
         node(laggingStandby),
         conninfoEditor.upstream(node(laggingStandby)).connection(),
@@ -236,9 +238,11 @@ final class JdbcReplicationSlotsIT {
   @Test
   void standbyStreamsWithoutSlotWhenSlotsAreExhausted() throws Exception {
     PrimaryConninfoEditor conninfoEditor =
-        new PrimaryConninfoEditor(sql, new WalReceiverControl(sql, _ -> 1, time), time);
+        new PrimaryConninfoEditor(
+            sql, new WalReceiverControl(sql, _ -> Optional.empty(), _ -> Lsn.ZERO, time), time);
     String upstream = conninfoEditor.upstream(node(laggingStandby)).connection();
-    new WalReceiverControl(sql, node -> 1, time).detach(node(laggingStandby), TIMEOUT);
+    new WalReceiverControl(sql, _ -> Optional.empty(), _ -> Lsn.ZERO, time)
+        .detach(node(laggingStandby), TIMEOUT);
     execute(candidate, "select pg_promote()");
     execute(
         candidate,
@@ -260,9 +264,11 @@ final class JdbcReplicationSlotsIT {
     awaitTrue(oldPrimary, SLOT_COLUMN_SQL.formatted("active", slotName(candidate)));
     assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
     PrimaryConninfoEditor conninfoEditor =
-        new PrimaryConninfoEditor(sql, new WalReceiverControl(sql, _ -> 1, time), time);
+        new PrimaryConninfoEditor(
+            sql, new WalReceiverControl(sql, _ -> Optional.empty(), _ -> Lsn.ZERO, time), time);
     String upstream = conninfoEditor.upstream(node(laggingStandby)).connection();
-    new WalReceiverControl(sql, node -> 1, time).detach(node(laggingStandby), TIMEOUT);
+    new WalReceiverControl(sql, _ -> Optional.empty(), _ -> Lsn.ZERO, time)
+        .detach(node(laggingStandby), TIMEOUT);
     streamFromSlot(laggingStandby, slotName(candidate));
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     StreamHandler log = new StreamHandler(output, new SimpleFormatter());

@@ -371,7 +371,7 @@ final class LeastPrivilegeIT {
   private JdbcNodeOperations operationsAs(String user, String password) {
     LabServers.Connections connections = new LabServers.Connections(user, password);
     openConnections.add(connections);
-    return NodeOperationsFixture.create(connections, 1, time);
+    return NodeOperationsFixture.create(connections, time);
   }
 
   private void executeAs(String user, String password, String command) throws SQLException {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import java.util.Optional;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
@@ -8,9 +9,9 @@ import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 final class NodeOperationsFixture {
   private NodeOperationsFixture() {}
 
-  static JdbcNodeOperations create(NodeConnections connections, int timeline, Time time) {
+  static JdbcNodeOperations create(NodeConnections connections, Time time) {
     WalSenderBlocker blocker = new WalSenderBlocker(connections, Thread.ofVirtual().factory());
     return new JdbcNodeOperations(
-        connections, _ -> false, _ -> timeline, _ -> Lsn.ZERO, blocker, time);
+        connections, _ -> false, _ -> Optional.empty(), _ -> Lsn.ZERO, blocker, time);
   }
 }

@@ -63,7 +63,7 @@ abstract class OldPrimary {
     oldPrimary = cluster.nodes().getFirst();
     connections =
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password());
-    servers = NodeOperationsFixture.create(connections, 1, time);
+    servers = NodeOperationsFixture.create(connections, time);
     execute(
         oldPrimary,
         "create table t (i int)",

@@ -271,7 +271,7 @@ class SwitchoverIT {
     FailoverClaim claim =
         new FailoverClaim(new UUID(0, 7), new UUID(0, 8), 2, preFailoverTopology, 1, node(to).id());
     NodeOperations nodeOperations =
-        NodeOperationsFixture.create(new Connections(lab, cluster.nodes()), timeline, time);
+        NodeOperationsFixture.create(new Connections(lab, cluster.nodes()), time);
     ParallelExecutor parallelExecutor = new VirtualThreadExecutor(Thread.ofVirtual().factory());
     Silent report = new Silent();
     Failover failover =
