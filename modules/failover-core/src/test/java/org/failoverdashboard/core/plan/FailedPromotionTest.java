@@ -128,76 +128,9 @@ final class FailedPromotionTest extends DeadPrimary {
     assertThat(fourNodeWorld.promotions).containsExactly("beta");
   }
 
-  /** What it fetches from its archive does not come, say. */
   @Test
-  void fencesAndReplacesCandidateStuckInRecovery() throws InterruptedException {
+  void neverReplacesLiveCandidateAfterPromotionRequest() throws InterruptedException {
     world.server("beta").promotionBlocked = true;
-
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
-
-    assertThat(world.log)
-        .containsSubsequence(
-            "promote beta",
-            "failed PROMOTE beta",
-            "cancelled [gamma]",
-            "cut gamma",
-            "record [FENCE]",
-            "fence beta",
-            "promote gamma",
-            "published gamma");
-    assertThat(world.promotions).containsExactly("gamma");
-    assertThat(world.server("beta").fenced).isTrue();
-    assertThat(world.server("beta").upstream).as("it is no follower").isEmpty();
-  }
-
-  /** Its timeline is its own by then, and competes with nobody's. */
-  @Test
-  void replacesCandidateStuckAfterTimelineSwitch() throws InterruptedException {
-    world.server("beta").promotionBlocked = true;
-    world.onCall("promote beta", () -> world.server("beta").timeline = 2);
-
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
-
-    assertThat(world.promotions).containsExactly("gamma");
-    assertThat(world.server("beta").fenced).isTrue();
-  }
-
-  /** Whoever begins anew has to ask the same slow archive for every file again. */
-  @Test
-  void keepsCandidateWhenReplacementAlsoWaitsForArchive() throws InterruptedException {
-    world.server("beta").promotionBlocked = true;
-    world.server("gamma").replayBlocker = "its restore_command is running";
-    world.onCall(
-        "promote beta",
-        () ->
-            world.onCall(
-                "promote beta",
-                () ->
-                    world.onCall(
-                        "promote beta", () -> world.server("beta").promotionBlocked = false)));
-
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
-  }
-
-  @Test
-  void promotesStandbyThatCaughtUpFromStuckCandidate() throws InterruptedException {
-    world.server("beta").promotionBlocked = true;
-    world.server("beta").position = 1010;
-    cluster.standbyNames("").maxLossBytes(1_000);
-    world.onCall("promote beta", () -> world.server("gamma").position = 1010);
-
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
-  }
-
-  @Test
-  void waitsForStuckCandidateWithMostWal() throws InterruptedException {
-    world.server("beta").promotionBlocked = true;
-    world.server("beta").position = 1010;
-    cluster.standbyNames("").maxLossBytes(1_000);
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isEqualTo(new FailoverResult.Suspended("it is held up"));
@@ -245,17 +178,6 @@ final class FailedPromotionTest extends DeadPrimary {
     assertThat(world.server("alpha").fenced).isEqualTo(manual);
   }
 
-  /** It may have acknowledged something before the fence was in force. */
-  @Test
-  void keepsCandidateThatLeavesRecoveryBeforeFencing() throws InterruptedException {
-    world.server("beta").promotionBlocked = true;
-    world.onCall("fence beta", () -> world.server("beta").promotionBlocked = false);
-
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
-    assertThat(world.promotions).containsExactly("beta");
-  }
-
   /** Its answer would be waited for in vain, while nobody takes writes. */
   @Test
   void doesNotQueryDeadCandidateAgain() throws InterruptedException {
@@ -265,38 +187,6 @@ final class FailedPromotionTest extends DeadPrimary {
         .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
 
     assertThat(world.queriedNodes).containsExactly("beta", "gamma", "gamma");
-  }
-
-  /** It may have left recovery by now. */
-  @Test
-  void keepsStuckCandidateWhileItsPositionIsUnknown() throws InterruptedException {
-    cluster.maxLossBytes(1_000);
-    world.server("beta").promotionBlocked = true;
-    world.onCall(
-        "promote beta",
-        () -> {
-          world.onCall("cut beta", () -> world.server("beta").unresponsive = true);
-          world.onCall("cut gamma", () -> world.server("beta").unresponsive = false);
-        });
-
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
-
-    assertThat(world.log)
-        .containsSubsequence(
-            "failed CUT beta", "promote beta", "cut beta", "fence beta", "promote gamma");
-  }
-
-  /** Each try takes four seconds. */
-  @Test
-  void triesSlowReplacementCandidateAfterTwelveSeconds() throws InterruptedException {
-    world.server("beta").promotionBlocked = true;
-    world.server("gamma").replayBlocker = "its restore_command is running";
-
-    assertThat(failover().resume(FailoverProgress.NONE))
-        .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
-
-    assertThat(world.log).filteredOn("promote beta"::equals).hasSize(3);
   }
 
   /** The order was given while it was away: it is not meant to leave the cluster without any. */

@@ -154,12 +154,13 @@ class FailoverHooksTest extends DeadPrimary {
 
   @Test
   void beforePromotionHookRunsAgainForReplacementCandidate() throws InterruptedException {
-    hookWorld.server("beta").promotionBlocked = true;
+    hookWorld.server("beta").backlog = 500;
 
     runFailover(isolatedCluster);
 
     assertThat(hookWorld.log)
-        .containsSubsequence("promote beta", "BEFORE_PROMOTION", "promote gamma")
+        .containsSubsequence(
+            "BEFORE_PROMOTION", "FENCE", "replay beta", "BEFORE_PROMOTION", "promote gamma")
         .containsOnlyOnce("FENCE");
   }
 }

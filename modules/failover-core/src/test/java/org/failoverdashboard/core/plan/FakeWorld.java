@@ -20,6 +20,7 @@ import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.monitoring.api.observations.TimelineProof;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,10 @@ class FakeWorld
     boolean fenced;
     boolean diskFull;
     boolean rejectsReplication;
+    long backlog;
+    long replayedPerPoll;
+    boolean invalidWal;
+    TimelineProof.Status history = TimelineProof.Status.REPLAYED;
 
     /** Something keeps it in recovery when it is promoted. */
     boolean promotionBlocked;
@@ -81,6 +86,7 @@ class FakeWorld
   final List<String> queriedNodes = new ArrayList<>();
 
   @Nullable NodeId promotingNode;
+  PromotionAssessment assessment = PromotionAssessment.UNKNOWN;
   @Nullable String publishedPrimary;
   boolean publishedLossless;
   String state = "RUNNING";
@@ -167,6 +173,28 @@ class FakeWorld
       throw new NodeOperationException(false, standby.name() + ": No space left on device");
     }
     server.upstream = "";
+    return positionOf(standby, server);
+  }
+
+  @Override
+  public StandbyPosition awaitReplay(StandbyPosition before, boolean endConflicts, Duration timeout)
+      throws NodeOperationException {
+    Node standby = before.node();
+    call((endConflicts ? "replay " : "read replay of ") + standby.name());
+    Server server = requireRunning(standby);
+    server.backlog = Math.max(0, server.backlog - server.replayedPerPoll);
+    return positionOf(standby, server);
+  }
+
+  @Override
+  public void replaying(Node standby, long remainingBytes, @Nullable Duration remainingTime) {
+    log.add(
+        "awaiting replay of "
+            + standby.name()
+            + (remainingTime == null ? "" : " for " + remainingTime.toSeconds() + " s"));
+  }
+
+  private static StandbyPosition positionOf(Node standby, Server server) {
     return new StandbyPosition(
         standby,
         new Lsn(server.position),
@@ -174,7 +202,10 @@ class FakeWorld
         false,
         StandbyPosition.Extent.WHOLE,
         server.replayBlocker,
-        server.receivesFrom);
+        server.receivesFrom,
+        server.history,
+        new StandbyPosition.Replay(
+            new Lsn(server.position - server.backlog), server.backlog, server.invalidWal));
   }
 
   /** Whether what holds a standby up is over soon. */
@@ -361,7 +392,16 @@ class FakeWorld
 
   @Override
   public FailoverProgress progress(FailoverClaim claim) {
-    return new FailoverProgress(promotingNode, intents.contains("FENCE alpha"), storedUpstreams);
+    return new FailoverProgress(
+        promotingNode, intents.contains("FENCE alpha"), storedUpstreams, false, assessment);
+  }
+
+  @Override
+  public void recordPromotionIntent(
+      FailoverClaim claim, Map<FailoverStep, List<Node>> steps, PromotionAssessment newAssessment)
+      throws FailoverLogException {
+    recordIntent(claim, steps);
+    assessment = newAssessment;
   }
 
   @Override

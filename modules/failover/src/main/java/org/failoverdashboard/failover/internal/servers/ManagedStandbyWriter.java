@@ -1,8 +1,8 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import java.time.Duration;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import org.failoverdashboard.common.postgres.AlterSystem;
@@ -19,7 +19,7 @@ import org.failoverdashboard.core.plan.NodeOperations;
 final class ManagedStandbyWriter {
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(1);
 
-/**
+  /**
    * Whether no commit is acknowledged under an earlier setting any more. Each WAL sender reloads by
    * itself. After an empty list, commits wait only once the checkpointer has reloaded (PostgreSQL's
    * syncrep.c, {@code SyncRepUpdateSyncStandbysDefined}), which it does before it sleeps.

@@ -545,6 +545,16 @@ final class JdbcNodeOperationsIT {
   }
 
   @Test
+  void doesNotPromoteStandbyThatLacksRequiredWal() throws Exception {
+    oldPrimary.server().killHost();
+    Lsn required = new Lsn(servers.detach(node(candidate), TIMEOUT).position().bytes() + 8);
+
+    assertThatThrownBy(() -> servers.promote(node(candidate), required, Duration.ofSeconds(1)))
+        .hasMessageContaining("had WAL up to " + required);
+    assertThat(candidate.isPrimary()).isFalse();
+  }
+
+  @Test
   void promotionIsIdempotent() throws Exception {
     oldPrimary.server().killHost();
     walReceiverControl.detach(node(candidate), TIMEOUT);
