@@ -49,6 +49,11 @@ class DyingLeaderIT extends DedicatedLab {
       killLeader.accept(handoverFixture);
 
       before.assertSingleFailover();
+      assertThat(
+              lab.controlDatabase.queryText(
+                  "select nothing_lost::text from failover order by term desc limit 1"))
+          .as("the loss verdict")
+          .isEqualTo("true");
     }
   }
 
