@@ -165,11 +165,13 @@ is_running() {
 signal_server() { ! is_running || as_postgres "$BIN/pg_ctl" kill "$1" "$(postmaster_pid | tr -d -)"; }
 is_stopping() { grep -qs '^stopping' "$DATA/postmaster.pid"; }
 
+server_children() { { grep -lsE "^PPid:\s$(postmaster_pid)$" /proc/[0-9]*/status || true; } | cut -d / -f 3; }
+
 # Prints the titles of the server's processes, such as "archiver archiving 000000010000000000000007".
 server_processes() {
-  local status
-  { grep -lsE "^PPid:\s$(postmaster_pid)$" /proc/[0-9]*/status || true; } | while read -r status; do
-    { tr -d '\0' <"${status%/*}/cmdline"; } 2>/dev/null || true
+  local process
+  server_children | while read -r process; do
+    { tr -d '\0' <"/proc/$process/cmdline"; } 2>/dev/null || true
     echo
   done | sed -E 's/^postgres: ([^ ]*: )?//; s/ +$//; /^(logger|stats collector)?$/d' | paste -sd , | cut -c 1-300
 }
@@ -185,6 +187,7 @@ await_shutdown() { # PID_OF_STOP_COMMAND
   local started=$SECONDS polled=$SECONDS progressed=$SECONDS processes previous=''
   while is_running; do
     sleep 0.05
+    release_archiver || return
     ((SECONDS > polled)) || continue
     polled=$SECONDS processes=$(server_processes)
     if [[ -n $STOP && ! -d /proc/$1 ]] && ((SECONDS - started > 2)) && ! is_stopping && is_running; then
@@ -195,13 +198,19 @@ await_shutdown() { # PID_OF_STOP_COMMAND
   done
 }
 
+request_immediate_stop() {
+  signal_server QUIT || true
+  [ -z "$paused_archiver" ] || kill -QUIT "$paused_archiver" 2>/dev/null || true
+  resume_archiver
+}
+
 stop_server() {
   local stopper deadline
   request_stop 9<&- &
   stopper=$!
   if ! await_shutdown "$stopper"; then
     say "the shutdown is waiting for: $(server_processes). Using an immediate shutdown."
-    signal_server QUIT || true
+    request_immediate_stop
     deadline=$((SECONDS + 30))
     while is_running; do
       ((SECONDS < deadline)) || die "cannot stop the server in $DATA, because these processes do not exit: \
@@ -218,8 +227,16 @@ postmaster $(postmaster_pid),$(server_processes). Check the disks and mounts of 
 
 # The shutdown checkpoint would recycle the WAL that pg_rewind and the report need.
 stop_keeping_wal() {
-  if is_running && edit_settings append_line "$keep_all_wal"; then signal_server HUP || true; fi
+  if is_running; then
+    pause_archiver
+    if edit_settings append_line "$keep_all_wal"; then
+      signal_server HUP || true
+    elif [[ $required != *-stop ]]; then # the disk may be full, and only a switchover needs the checkpoint
+      request_immediate_stop
+    fi
+  fi
   stop_server
+  resume_archiver
   remove_temporary_settings
 }
 
@@ -255,10 +272,11 @@ is_standby() { [[ $(control 'Database cluster state') =~ ^(in\ archive|shut\ dow
 is_shut_down() { [[ $(control 'Database cluster state') == 'shut down'* ]]; }
 
 # Runs SQL from standard input in single-user mode, which has no clients, background workers or autovacuum.
-# wal_keep_size stops its checkpoints from recycling the WAL that pg_rewind needs.
+# wal_keep_size stops its checkpoints from recycling the WAL that pg_rewind needs. With archive_mode, its shutdown would
+# queue an abandoned segment.
 single_user() { # DATABASE SECONDS [OPTION...]
   as_postgres timeout -k 60 "$2" "$BIN/postgres" --single -j -D "$DATA" -c "config_file=$config" -c exit_on_error=on \
-    -c wal_keep_size=1000TB -c default_transaction_read_only=off -c synchronous_commit=local -c statement_timeout=0 \
+    -c wal_keep_size=1000TB -c archive_mode=off -c default_transaction_read_only=off -c synchronous_commit=local -c statement_timeout=0 \
     -c search_path=pg_catalog -c log_destination=stderr -c log_min_error_statement=panic "${@:3}" -- "$1" >/dev/null
 }
 
@@ -550,7 +568,7 @@ own_timeline() {
 find_fork() {
   local id end own_id own_end
   read_control
-  segment_size=$(control 'Bytes per WAL segment') fork='' their_timelines=''
+  segment_size=$(control 'Bytes per WAL segment') fork='' their_timelines='' common_timeline=0
   [ "$timeline" = 1 ] || their_timelines=$(primary_history | grep /)$'\n' || return
   their_timelines+="$timeline $no_end"
   own_timelines=$(
@@ -559,6 +577,7 @@ find_fork() {
   )
   while read -r id end _ <&3 && read -r own_id own_end _ <&4 && [ "$id" = "$own_id" ]; do
     fork=$(($(lsn "$end") < $(lsn "$own_end") ? $(lsn "$end") : $(lsn "$own_end")))
+    common_timeline=$id
     [ "$end" = "$own_end" ] || break
   done 3<<<"$their_timelines" 4<<<"$own_timelines"
   [ "$fork" != "$(lsn $no_end)" ] || fork=
@@ -621,6 +640,13 @@ fetch_segment() { # SEGMENT BYTES
     fail "cannot copy the WAL file $name from $primary to $scratch: $(head -n 1 <<<"$output")."
   fi
   restore_segment "$name" "$scratch/source-wal"
+}
+
+# Puts the segment that fetch_segment has copied into pg_wal.
+install_segment() { # FILE
+  local new=$DATA/pg_wal/xlogtemp.0
+  { as_postgres cp "$scratch/source-wal" "$new" && sync "$new" && as_postgres mv "$new" "$DATA/pg_wal/$1"; } ||
+    fail "cannot write $DATA/pg_wal/$1. Free disk space."
 }
 
 # Timelines do not prove a common history, because a server can be restarted from an older snapshot. This compares the
@@ -1214,6 +1240,102 @@ confirm_archive() {
   say "the WAL segments of timeline $(own_timeline) before $(format_lsn "$end") are archived" | as_postgres tee "$state/.archived" >/dev/null
 }
 
+### Generated from src/main/rejoin/abandoned.sh by assemble.sh
+# Keeps abandoned WAL, which is not part of the source's history, out of the archive and out of recovery.
+
+paused_archiver=''
+
+# Marks the abandoned files as archived. One without a status file needs that too, because a later checkpoint would
+# queue it (xlogarchive.c, XLogArchiveCheckDone).
+withhold_abandoned_wal() {
+  local file id end own=0 status=$DATA/pg_wal/archive_status ends=()
+  while read -r id end _; do ends[id]=$(lsn "$end"); done <<<"$their_timelines"
+  if is history 'diverged|conflict|ahead' && [ -n "$diverged" ]; then own=$(own_timeline); fi
+  for file in "$DATA"/pg_wal/0*; do
+    file=${file##*/}
+    [[ $file =~ ^[0-9A-F]{8}([0-9A-F]{16}|\.history)$ && (-e $status/$file.ready || ! -e $status/$file.done) ]] || continue
+    id=$((16#${file:0:8}))
+    if [[ $file == *.history ]]; then
+      ((id > common_timeline && id <= own)) || continue
+    else
+      end=$(((16#${file:8:8} << 32) + (16#${file:16:8} + 1) * segment_size))
+      ((id < timeline && end > ${ends[id]:-0} || id <= own && end > ${diverged:-0})) || continue
+      has_segment "$id $no_end" $((end / segment_size - 1)) || continue
+    fi
+    as_postgres touch "$status/$file.done" && remove "$status/$file.ready" || return
+  done
+}
+
+# A shutdown completes the current segment and archives it (xlog.c, ShutdownXLOG). Pausing the archiver, unlike turning
+# it off, lets it archive the valid WAL afterward. Only it can do that with archive_library.
+pause_archiver() {
+  local process
+  for process in $(server_children); do
+    grep -qsaE '^postgres: (.*: )?archiver( +(archiving|last was|failed on) [^ ]+)? *$' -z "/proc/$process/cmdline" || continue
+    # If this script is killed, the watchdog ends a shutdown that would otherwise wait forever.
+    # shellcheck disable=SC2016 # the inner shell expands these
+    setsid bash -c 'while sleep 1 && grep -qs "^State:.T" "/proc/$2/status"; do
+        ! grep -qs "^State:.[^Z]" "/proc/$1/status" || continue
+        ! grep -qs ^stopping "$4" || kill -QUIT "$3" "$2"
+        kill -CONT "$2"
+      done' rejoin-watchdog $$ "$process" "$(postmaster_pid)" "$DATA/postmaster.pid" </dev/null >/dev/null 2>&1 9<&- &
+    disown
+    if kill -STOP "$process"; then paused_archiver=$process; fi
+  done
+}
+
+resume_archiver() {
+  [ -z "$paused_archiver" ] || kill -CONT "$paused_archiver" 2>/dev/null || true
+  paused_archiver=''
+}
+
+# Fails if it is unknown which WAL is abandoned. A switchover and an unfenced server stop before any examination.
+withhold_after_shutdown() (
+  if ! has history; then
+    examine_source
+    ! is source unreachable && find_fork || return
+    if [[ $required == *-stop ]]; then
+      diverged=$fork
+      [ -n "$fork" ] || { ((source_position > $(checkpoint_lsn))); return; }
+    else
+      examine_history
+    fi
+  fi
+  [ -n "${diverged-}" ] && withhold_abandoned_wal
+)
+
+# Resumes the archiver after the shutdown checkpoint, once only valid WAL is queued. Fails if that cannot happen.
+release_archiver() {
+  local processes
+  [ -n "$paused_archiver" ] && read_control && is_shut_down || return 0
+  processes=$(server_processes)
+  if withhold_after_shutdown 2>/dev/null; then resume_archiver; else [[ $processes == *walsender* ]]; fi
+}
+
+# Without the first segment of a new timeline, recovery reads the old timeline's from pg_wal or the archive, and replays
+# it past the fork (xlogrecovery.c, XLogFileReadAnyTLI). This installs the files for each fork that lies ahead.
+prepare_timeline_switches() {
+  local own id end file history
+  own=$(own_timeline)
+  while read -r id end _ <&3; do
+    ((id >= own && id < timeline)) || continue
+    end=$(lsn "$end")
+    ! has_segment "$their_timelines" $((end / segment_size)) || continue
+    fetch_segment $((end / segment_size)) $((end % segment_size + 1)) || continue
+    install_segment "$(wal_name "$their_timelines" $((end / segment_size)))"
+  done 3<<<"$their_timelines"
+  for ((id = own + 1; id <= timeline; id++)); do
+    file=$(printf %08X.history "$id")
+    [ ! -e "$DATA/pg_wal/$file" ] || continue
+    if history=$(timeline=$id primary_history); then
+      write_file "$DATA/pg_wal/$file" "$history"
+      [ "$(configured archive_mode)" != always ] || as_postgres touch "$DATA/pg_wal/archive_status/$file.ready"
+    elif grep -q "^$id\s" <<<"$their_timelines"; then
+      fail "cannot read the timeline history of $primary."
+    fi
+  done
+}
+
 ### Generated from src/main/rejoin/save.sh by assemble.sh
 # Saves the diverged WAL, the control data and the server log.
 
@@ -1746,20 +1868,26 @@ discard_installation() {
 # Runs pg_rewind on hard links to the database files. It would otherwise overwrite or delete the node's own files, and
 # fail halfway on one that it cannot write.
 
+# Single-user mode rejects a standby. This server accepts no clients, gets no new WAL and stays on its timeline, because
+# it would refuse to start on one that forks before its position.
+recover_standby() {
+  local status=0 mode=fast options
+  options=$(printf -- '-c %q ' "config_file=$config" listen_addresses= "unix_socket_directories=$scratch" ssl=off hot_standby=on \
+    primary_conninfo= restore_command= archive_cleanup_command= recovery_target_timeline=current archive_mode=off \
+    wal_keep_size=1000TB logging_collector=off log_destination=stderr lc_messages=C)
+  as_postgres cp -p "$DATA/postmaster.opts" "$scratch" || true # pg_ctl restart must not reuse these options
+  as_postgres "$BIN/pg_ctl" -D "$DATA" -l "$scratch/recovery.log" -o "$options" -s -w -t 3600 start 9<&- || status=1 mode=immediate
+  as_postgres cp -p "$scratch/postmaster.opts" "$DATA" || true
+  ! is_running || as_postgres "$BIN/pg_ctl" -D "$DATA" -m "$mode" -s -w -t 3600 stop || status=1
+  cat "$scratch/recovery.log"
+  return "$status"
+}
+
 # pg_rewind would do this itself, but the staging directory lacks the configuration.
 finish_crash_recovery() {
-  local output
   read_control
   ! is_shut_down || return 0
-  if is_standby && [ -e "$DATA/standby.signal" ]; then # single-user mode rejects a standby
-    start_server || true
-    stop_keeping_wal
-    as_postgres touch "$state"
-    return 0
-  fi
-  output=$(single_user template1 0 </dev/null 2>&1) && return
-  say "crash recovery failed: $(tail -n 3 <<<"$output")"
-  return 1
+  if is_standby && [ -e "$DATA/standby.signal" ]; then recover_standby; else single_user template1 0 -c lc_messages=C </dev/null; fi
 }
 
 stage_links() {
@@ -1815,6 +1943,7 @@ rewind() {
   old_data=useless
   install_staged
   fact[role]=standby fact[history]=contained
+  withhold_abandoned_wal # pg_rewind keeps the segment with the fork, but not its status file
   ! finds_wal || return 0
   mark_unusable
   set_data broken "lacks WAL that $primary has removed"
@@ -1958,6 +2087,8 @@ catch_up() {
   if [[ -n $backup_restore_command && -z $(configured restore_command) ]]; then
     add_temporary_setting "$backup_restore_command"
   fi
+  find_fork || fail "cannot read the timeline history of $primary."
+  prepare_timeline_switches
   start_server 9<&- & # systemd may wait forever for a server that lacks WAL
   starter=$!
   await_streaming "$starter"
@@ -2206,6 +2337,8 @@ stop_and_replan() {
   outcome='The server stays stopped.'
   [ -n "$was_running" ] || return 0
   if ! identify >/dev/null; then
+    # A replaced primary would write, archive and recycle WAL again.
+    if is role primary && is later_timeline source; then fail "$(connection_error)."; fi
     start_server
     die "$primary stopped responding when the local server stopped. The local server was restarted. Check that they are not the same server."
   fi
@@ -2219,6 +2352,7 @@ stop_and_replan() {
 preserve_wal() {
   saved_link=$state/.saved-$timeline # a retry reuses it, unless another failover has moved the fork
   if is data usable && ! is_unstarted_copy; then
+    withhold_abandoned_wal
     [[ -z $fork || -e $saved_link ]] || { [ "$action" = follow ] && was_stopped_for_switchover; } || save_diverged
     archive_rest
     if is history diverged; then
@@ -2232,6 +2366,9 @@ follow() {
   say "$reason"
   # As pg_rewind does: nothing would advance these slots.
   ! is role primary || as_postgres find "$DATA/pg_replslot/" -mindepth 1 -delete
+  withhold_abandoned_wal
+  # Nobody has written beyond a primary's shutdown checkpoint on its timeline.
+  { is role primary && ((timeline == $(own_timeline) + 1)); } || prepare_timeline_switches
   configure_standby
 }
 

@@ -133,6 +133,8 @@ stop_and_replan() {
   outcome='The server stays stopped.'
   [ -n "$was_running" ] || return 0
   if ! identify >/dev/null; then
+    # A replaced primary would write, archive and recycle WAL again.
+    if is role primary && is later_timeline source; then fail "$(connection_error)."; fi
     start_server
     die "$primary stopped responding when the local server stopped. The local server was restarted. Check that they are not the same server."
   fi
@@ -146,6 +148,7 @@ stop_and_replan() {
 preserve_wal() {
   saved_link=$state/.saved-$timeline # a retry reuses it, unless another failover has moved the fork
   if is data usable && ! is_unstarted_copy; then
+    withhold_abandoned_wal
     [[ -z $fork || -e $saved_link ]] || { [ "$action" = follow ] && was_stopped_for_switchover; } || save_diverged
     archive_rest
     if is history diverged; then
@@ -159,6 +162,9 @@ follow() {
   say "$reason"
   # As pg_rewind does: nothing would advance these slots.
   ! is role primary || as_postgres find "$DATA/pg_replslot/" -mindepth 1 -delete
+  withhold_abandoned_wal
+  # Nobody has written beyond a primary's shutdown checkpoint on its timeline.
+  { is role primary && ((timeline == $(own_timeline) + 1)); } || prepare_timeline_switches
   configure_standby
 }
 

@@ -135,6 +135,8 @@ catch_up() {
   if [[ -n $backup_restore_command && -z $(configured restore_command) ]]; then
     add_temporary_setting "$backup_restore_command"
   fi
+  find_fork || fail "cannot read the timeline history of $primary."
+  prepare_timeline_switches
   start_server 9<&- & # systemd may wait forever for a server that lacks WAL
   starter=$!
   await_streaming "$starter"

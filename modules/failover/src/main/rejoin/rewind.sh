@@ -1,20 +1,26 @@
 # Runs pg_rewind on hard links to the database files. It would otherwise overwrite or delete the node's own files, and
 # fail halfway on one that it cannot write.
 
+# Single-user mode rejects a standby. This server accepts no clients, gets no new WAL and stays on its timeline, because
+# it would refuse to start on one that forks before its position.
+recover_standby() {
+  local status=0 mode=fast options
+  options=$(printf -- '-c %q ' "config_file=$config" listen_addresses= "unix_socket_directories=$scratch" ssl=off hot_standby=on \
+    primary_conninfo= restore_command= archive_cleanup_command= recovery_target_timeline=current archive_mode=off \
+    wal_keep_size=1000TB logging_collector=off log_destination=stderr lc_messages=C)
+  as_postgres cp -p "$DATA/postmaster.opts" "$scratch" || true # pg_ctl restart must not reuse these options
+  as_postgres "$BIN/pg_ctl" -D "$DATA" -l "$scratch/recovery.log" -o "$options" -s -w -t 3600 start 9<&- || status=1 mode=immediate
+  as_postgres cp -p "$scratch/postmaster.opts" "$DATA" || true
+  ! is_running || as_postgres "$BIN/pg_ctl" -D "$DATA" -m "$mode" -s -w -t 3600 stop || status=1
+  cat "$scratch/recovery.log"
+  return "$status"
+}
+
 # pg_rewind would do this itself, but the staging directory lacks the configuration.
 finish_crash_recovery() {
-  local output
   read_control
   ! is_shut_down || return 0
-  if is_standby && [ -e "$DATA/standby.signal" ]; then # single-user mode rejects a standby
-    start_server || true
-    stop_keeping_wal
-    as_postgres touch "$state"
-    return 0
-  fi
-  output=$(single_user template1 0 </dev/null 2>&1) && return
-  say "crash recovery failed: $(tail -n 3 <<<"$output")"
-  return 1
+  if is_standby && [ -e "$DATA/standby.signal" ]; then recover_standby; else single_user template1 0 -c lc_messages=C </dev/null; fi
 }
 
 stage_links() {
@@ -70,6 +76,7 @@ rewind() {
   old_data=useless
   install_staged
   fact[role]=standby fact[history]=contained
+  withhold_abandoned_wal # pg_rewind keeps the segment with the fork, but not its status file
   ! finds_wal || return 0
   mark_unusable
   set_data broken "lacks WAL that $primary has removed"

@@ -85,11 +85,13 @@ is_running() {
 signal_server() { ! is_running || as_postgres "$BIN/pg_ctl" kill "$1" "$(postmaster_pid | tr -d -)"; }
 is_stopping() { grep -qs '^stopping' "$DATA/postmaster.pid"; }
 
+server_children() { { grep -lsE "^PPid:\s$(postmaster_pid)$" /proc/[0-9]*/status || true; } | cut -d / -f 3; }
+
 # Prints the titles of the server's processes, such as "archiver archiving 000000010000000000000007".
 server_processes() {
-  local status
-  { grep -lsE "^PPid:\s$(postmaster_pid)$" /proc/[0-9]*/status || true; } | while read -r status; do
-    { tr -d '\0' <"${status%/*}/cmdline"; } 2>/dev/null || true
+  local process
+  server_children | while read -r process; do
+    { tr -d '\0' <"/proc/$process/cmdline"; } 2>/dev/null || true
     echo
   done | sed -E 's/^postgres: ([^ ]*: )?//; s/ +$//; /^(logger|stats collector)?$/d' | paste -sd , | cut -c 1-300
 }
@@ -105,6 +107,7 @@ await_shutdown() { # PID_OF_STOP_COMMAND
   local started=$SECONDS polled=$SECONDS progressed=$SECONDS processes previous=''
   while is_running; do
     sleep 0.05
+    release_archiver || return
     ((SECONDS > polled)) || continue
     polled=$SECONDS processes=$(server_processes)
     if [[ -n $STOP && ! -d /proc/$1 ]] && ((SECONDS - started > 2)) && ! is_stopping && is_running; then
@@ -115,13 +118,19 @@ await_shutdown() { # PID_OF_STOP_COMMAND
   done
 }
 
+request_immediate_stop() {
+  signal_server QUIT || true
+  [ -z "$paused_archiver" ] || kill -QUIT "$paused_archiver" 2>/dev/null || true
+  resume_archiver
+}
+
 stop_server() {
   local stopper deadline
   request_stop 9<&- &
   stopper=$!
   if ! await_shutdown "$stopper"; then
     say "the shutdown is waiting for: $(server_processes). Using an immediate shutdown."
-    signal_server QUIT || true
+    request_immediate_stop
     deadline=$((SECONDS + 30))
     while is_running; do
       ((SECONDS < deadline)) || die "cannot stop the server in $DATA, because these processes do not exit: \
@@ -138,8 +147,16 @@ postmaster $(postmaster_pid),$(server_processes). Check the disks and mounts of 
 
 # The shutdown checkpoint would recycle the WAL that pg_rewind and the report need.
 stop_keeping_wal() {
-  if is_running && edit_settings append_line "$keep_all_wal"; then signal_server HUP || true; fi
+  if is_running; then
+    pause_archiver
+    if edit_settings append_line "$keep_all_wal"; then
+      signal_server HUP || true
+    elif [[ $required != *-stop ]]; then # the disk may be full, and only a switchover needs the checkpoint
+      request_immediate_stop
+    fi
+  fi
   stop_server
+  resume_archiver
   remove_temporary_settings
 }
 
@@ -175,9 +192,10 @@ is_standby() { [[ $(control 'Database cluster state') =~ ^(in\ archive|shut\ dow
 is_shut_down() { [[ $(control 'Database cluster state') == 'shut down'* ]]; }
 
 # Runs SQL from standard input in single-user mode, which has no clients, background workers or autovacuum.
-# wal_keep_size stops its checkpoints from recycling the WAL that pg_rewind needs.
+# wal_keep_size stops its checkpoints from recycling the WAL that pg_rewind needs. With archive_mode, its shutdown would
+# queue an abandoned segment.
 single_user() { # DATABASE SECONDS [OPTION...]
   as_postgres timeout -k 60 "$2" "$BIN/postgres" --single -j -D "$DATA" -c "config_file=$config" -c exit_on_error=on \
-    -c wal_keep_size=1000TB -c default_transaction_read_only=off -c synchronous_commit=local -c statement_timeout=0 \
+    -c wal_keep_size=1000TB -c archive_mode=off -c default_transaction_read_only=off -c synchronous_commit=local -c statement_timeout=0 \
     -c search_path=pg_catalog -c log_destination=stderr -c log_min_error_statement=panic "${@:3}" -- "$1" >/dev/null
 }

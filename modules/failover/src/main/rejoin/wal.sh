@@ -20,7 +20,7 @@ own_timeline() {
 find_fork() {
   local id end own_id own_end
   read_control
-  segment_size=$(control 'Bytes per WAL segment') fork='' their_timelines=''
+  segment_size=$(control 'Bytes per WAL segment') fork='' their_timelines='' common_timeline=0
   [ "$timeline" = 1 ] || their_timelines=$(primary_history | grep /)$'\n' || return
   their_timelines+="$timeline $no_end"
   own_timelines=$(
@@ -29,6 +29,7 @@ find_fork() {
   )
   while read -r id end _ <&3 && read -r own_id own_end _ <&4 && [ "$id" = "$own_id" ]; do
     fork=$(($(lsn "$end") < $(lsn "$own_end") ? $(lsn "$end") : $(lsn "$own_end")))
+    common_timeline=$id
     [ "$end" = "$own_end" ] || break
   done 3<<<"$their_timelines" 4<<<"$own_timelines"
   [ "$fork" != "$(lsn $no_end)" ] || fork=
@@ -91,6 +92,13 @@ fetch_segment() { # SEGMENT BYTES
     fail "cannot copy the WAL file $name from $primary to $scratch: $(head -n 1 <<<"$output")."
   fi
   restore_segment "$name" "$scratch/source-wal"
+}
+
+# Puts the segment that fetch_segment has copied into pg_wal.
+install_segment() { # FILE
+  local new=$DATA/pg_wal/xlogtemp.0
+  { as_postgres cp "$scratch/source-wal" "$new" && sync "$new" && as_postgres mv "$new" "$DATA/pg_wal/$1"; } ||
+    fail "cannot write $DATA/pg_wal/$1. Free disk space."
 }
 
 # Timelines do not prove a common history, because a server can be restarted from an older snapshot. This compares the
