@@ -22,6 +22,13 @@ final class RejoinSchedule {
   private static final Backoff RETRY_BACKOFF =
       new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
+  /** No probe shows when an obstacle to a rewind passes, and the primary recycles WAL meanwhile. */
+  private static final Backoff REACHABLE_HOST_BACKOFF =
+      new Backoff(Duration.ofSeconds(5), Duration.ofSeconds(30));
+
+  /** Limits the events and the load on the primary that a lasting failure causes. */
+  private static final int MAX_FREQUENT_RETRIES = 30;
+
   /** Behind a firewall, a host that is back looks the same as one that is down. */
   private static final Backoff BLOCKED_COMMITS_BACKOFF =
       new Backoff(Duration.ofSeconds(5), Duration.ofSeconds(15));
@@ -141,10 +148,15 @@ final class RejoinSchedule {
   }
 
   private Duration retryDelay(NodeObservations primary) {
-    boolean commitsWait = attemptFailed && primary.writes().waitingSinceNanos() != null;
-    return attemptCount == 0
-        ? INITIAL_DELAY
-        : (commitsWait ? BLOCKED_COMMITS_BACKOFF : RETRY_BACKOFF).delay(attemptCount);
+    if (attemptCount == 0) {
+      return INITIAL_DELAY;
+    }
+    if (attemptFailed && primary.writes().waitingSinceNanos() != null) {
+      return BLOCKED_COMMITS_BACKOFF.delay(attemptCount);
+    }
+    boolean mayPassSoon =
+        attemptFailed && !failedWhileUnreachable && attemptCount <= MAX_FREQUENT_RETRIES;
+    return (mayPassSoon ? REACHABLE_HOST_BACKOFF : RETRY_BACKOFF).delay(attemptCount);
   }
 
   private static Reachability reachability(NodeObservations node) {

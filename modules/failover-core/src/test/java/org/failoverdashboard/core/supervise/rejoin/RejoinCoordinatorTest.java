@@ -278,8 +278,8 @@ class RejoinCoordinatorTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'', 300", "alpha, 15"})
-  void retriesRejoinSequentiallyWithBackoff(String awaitedStandby, int maxSeconds)
+  @CsvSource({"'', 30, 300", "alpha, 15, 15"})
+  void retriesRejoinSequentiallyWithBackoff(String awaitedStandby, int maxSeconds, int lateSeconds)
       throws FailoverLogException {
     fixture.testCluster.standbyNames(awaitedStandby).writes("beta", 1100, 2);
     addRejoinCandidate(false);
@@ -289,8 +289,8 @@ class RejoinCoordinatorTest {
     assertThat(startedRejoins).as("one at a time").hasSize(1);
 
     completeLastRejoin(false);
-    for (int doublings = 0; doublings < 8; doublings++) {
-      int seconds = Math.min(5 << doublings, maxSeconds);
+    for (int doublings = 0; doublings < 32; doublings++) {
+      long seconds = Math.min(5L << doublings, doublings < 30 ? maxSeconds : lateSeconds);
       int before = startedRejoins.size();
       fixture.advance(Duration.ofSeconds(seconds).minusNanos(1));
       rejoinCoordinator.reconcile();
