@@ -23,6 +23,9 @@ final class FencedWriteDetector {
   private static final String AUTOVACUUM_HITS_SQL =
       "(select sum(hits) from pg_stat_io where backend_type = 'autovacuum worker')";
 
+  private static final String ARCHIVES_ON_TIMEOUT_SQL =
+      "select current_setting('archive_mode') <> 'off' and current_setting('archive_timeout') <> '0'";
+
   /**
    * Terminates and lists writers, and reports bypassing settings and commits since the last check.
    * After such a commit all clients are terminated, because its session cannot be identified.
@@ -160,9 +163,16 @@ final class FencedWriteDetector {
         .replace("{autovacuum}", hasAutovacuumStats ? AUTOVACUUM_HITS_SQL : "null::numeric");
   }
 
-  /** Runs a test commit with the server-wide {@code synchronous_commit}. */
+  /**
+   * Runs a test commit with the server-wide {@code synchronous_commit}. If its WAL would make the
+   * server archive an abandoned segment, that setting decides instead.
+   */
   private static CommitOutcome testCommit(Connection connection) throws SQLException {
     String commitLevel = text(connection, "select " + ServerSettingsSql.SYNCHRONOUS_COMMIT_SQL);
+    if (text(connection, ARCHIVES_ON_TIMEOUT_SQL).equals("t")) {
+      boolean waitsForStandby = !commitLevel.equals("off") && !commitLevel.equals("local");
+      return waitsForStandby ? CommitOutcome.HELD : CommitOutcome.ACKNOWLEDGED;
+    }
     CommitOutcome commitOutcome = CommitOutcome.UNKNOWN;
     Duration timeout = CommitProbe.MIN_TIMEOUT;
     while (commitOutcome == CommitOutcome.UNKNOWN

@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import org.failoverdashboard.common.postgres.Lsn;
@@ -153,6 +154,19 @@ final class ConfigurationFenceIT extends OldPrimary {
     assertThat(isAcknowledged("app", "insert into t values (1)")).isTrue();
     assertThat(detector.checkWriters(node(oldPrimary), true, null).tried())
         .isEqualTo(CommitProbe.CommitOutcome.UNKNOWN);
+  }
+
+  @Test
+  void fenceCheckCommitsNothingWithArchiveTimeout() throws Exception {
+    restartWithSettings(Map.of("archive_mode", "on", "archive_timeout", "60", "autovacuum", "off"));
+    servers.fence(node(oldPrimary));
+    FencedWriteDetector detector = new FencedWriteDetector(new NodeSql(connections, node -> false));
+    String before = queryValue(oldPrimary, "select pg_current_snapshot()");
+
+    WriteActivity activity = detector.checkWriters(node(oldPrimary), true, null);
+
+    assertThat(activity.tried()).isEqualTo(CommitProbe.CommitOutcome.HELD);
+    assertThat(queryValue(oldPrimary, "select pg_current_snapshot()")).isEqualTo(before);
   }
 
   /** No setting of the server holds him, and he is gone when anybody looks. */

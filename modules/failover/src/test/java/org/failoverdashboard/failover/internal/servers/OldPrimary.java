@@ -54,6 +54,11 @@ abstract class OldPrimary {
             .installedIn(postgresHome));
   }
 
+  void restartWithSettings(Map<String, String> settings) throws SQLException {
+    stop();
+    start(LabSpec.asynchronous("orders", directory.resolve("other"), "eu-west-1").with(settings));
+  }
+
   private void start(LabSpec spec) throws SQLException {
     cluster =
         LabCluster.start(
