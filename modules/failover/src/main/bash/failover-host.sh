@@ -61,6 +61,7 @@ check_rejoin() {
   fact[source]=primary fact[later_timeline]=source fact[role]=primary fact[history]=diverged
   plan_rejoin 2>/dev/null
   [ "$action" != refuse ] || die "it would be refused, because $reason"
+  [ "$action" != wait ] || die "it would wait, because ${fact[rewind_delay]}"
   [[ $action == rewind || -z $REWIND ]] || die "it would take a full copy, because $reason"
 }
 

@@ -42,6 +42,12 @@ die() { say "$*" >&2; exit 1; }
 fail() { die "$* $outcome"; }
 outcome='Nothing was changed.'
 
+# Prints the first error in the output of a program, or else its last line.
+first_error() {
+  { grep -m 1 -E '(error|fatal|ERROR|FATAL|PANIC): ' <<<"$1" || tail -n 1 <<<"${1:-no response}"; } |
+    sed -E 's/.*(error|fatal|ERROR|FATAL|PANIC): +//'
+}
+
 settings=${FAILOVER_REJOIN_CONF:-/etc/failover-rejoin.conf}
 # shellcheck source=/dev/null
 [ ! -e "$settings" ] || . "$settings"
@@ -184,7 +190,7 @@ request_stop() {
 # Succeeds once the server has stopped, and fails if the shutdown hangs. After the shutdown checkpoint, the server waits
 # only for its archiver and its standbys, so a short time without progress is enough.
 await_shutdown() { # PID_OF_STOP_COMMAND
-  local started=$SECONDS polled=$SECONDS progressed=$SECONDS processes previous=''
+  local started=$SECONDS polled=$SECONDS progressed=$SECONDS processes previous='' receiver_polls=0
   while is_running; do
     sleep 0.05
     release_archiver || return
@@ -193,6 +199,8 @@ await_shutdown() { # PID_OF_STOP_COMMAND
     if [[ -n $STOP && ! -d /proc/$1 ]] && ((SECONDS - started > 2)) && ! is_stopping && is_running; then
       fail "cannot stop the server in $DATA. Check STOP in $settings."
     fi
+    # A WAL receiver that is ahead of its upstream can ignore the shutdown until wal_receiver_timeout.
+    if [[ $processes == *walreceiver* ]] && is_stopping && ((++receiver_polls > 4)); then return 1; fi
     if [ "$processes" != "$previous" ] || ! read_control || ! is_shut_down; then previous=$processes progressed=$SECONDS; fi
     ((SECONDS - progressed < 15 && SECONDS - started < STOP_SECONDS)) || return 1
   done
@@ -475,14 +483,23 @@ as_upstream() {
     psql -w -XAtq -F ' ' -v ON_ERROR_STOP=1 -d "$timeouts $upstream dbname=replication replication=true" -c "$@"
 }
 
+# Prints options that override the time limits of the source's roles and databases.
+without_timeouts() {
+  local names=(statement lock idle_in_transaction_session) major=${version:-0}
+  major=${major//[!0-9]/}
+  ((10#0$major < 14)) || names+=(idle_session)
+  ((10#0$major < 17)) || names+=(transaction)
+  printf -- '-c %s_timeout=0 ' "${names[@]}"
+}
+
 # With the default search_path, a user's function could run in place of a built-in one.
 as_rewind() {
-  [ -n "$REWIND" ] && as_postgres timeout --foreground 120 \
+  [ -n "$REWIND" ] && as_postgres env PGOPTIONS="$(without_timeouts)" timeout --foreground 120 \
     psql -w -XAtq -v ON_ERROR_STOP=1 -d "$timeouts $REWIND $address" -c 'set search_path = pg_catalog, pg_temp' -c "$@"
 }
 
 identify() { as_upstream IDENTIFY_SYSTEM; }
-connection_error() { echo "cannot connect to $primary as the REPLICATION user. Check its pg_hba.conf and the local .pgpass of $owner"; }
+connection_error() { echo "cannot connect to $primary as the REPLICATION user${login_error:+: $login_error}. Check its pg_hba.conf and the local .pgpass of $owner"; }
 primary_version() { as_upstream 'SHOW server_version_num' | sed 's/....$//' || fail "$(connection_error)."; }
 primary_history() { as_upstream "TIMELINE_HISTORY $timeline" | sed '1s/^[^ ]* //'; }
 
@@ -491,7 +508,7 @@ source_has_wal() { as_rewind "select (pg_stat_file('pg_wal/$1', true)).size is n
 
 # Prints "LINK|LOCATION" for each tablespace.
 source_tablespaces() {
-  as_rewind "select 'pg_tblspc/' || oid, pg_tablespace_location(oid) from pg_tablespace where pg_tablespace_location(oid) like '/%'" 2>/dev/null || true
+  as_rewind "select 'pg_tblspc/' || oid, pg_tablespace_location(oid) from pg_tablespace where pg_tablespace_location(oid) like '/%'" 2>/dev/null
 }
 
 # Prints the primary's WAL directory if this host has the same one. Only a superuser can read that link.
@@ -520,15 +537,16 @@ list_source_files() {
 # privilege to run CHECKPOINT, this waits for the next one, which can take minutes.
 await_checkpoint() {
   local i reported
-  for ((i = 0; i < 300; i++)); do
+  for ((i = 0; i < 120; i++)); do
     reported=$(as_rewind 'select timeline_id from pg_control_checkpoint()') || return
     [ "$reported" != "$timeline" ] || return 0
-    [ "$i" = 0 ] || { sleep 1 && continue; }
+    ((i % 10 == 0)) || { sleep 1 && continue; }
     # The slot keeps this additional checkpoint from removing WAL that another node needs.
     # shellcheck disable=SC2016 # the shell that psql starts expands it
     SOURCE="$timeouts $REWIND $address" as_upstream "CREATE_REPLICATION_SLOT rejoin_$$ TEMPORARY PHYSICAL RESERVE_WAL" \
-      -c '\! psql -w -Xq -d "$SOURCE" -c checkpoint' >/dev/null || true
+      -c '\! psql -w -Xq -d "$SOURCE" -c checkpoint' >/dev/null 2>&1 || true
   done
+  echo 'none has completed since the promotion. Run CHECKPOINT there, or grant pg_checkpoint to the REWIND user'
   return 1
 }
 
@@ -623,7 +641,7 @@ has_later_timeline() {
 
 # Copies the start of a segment from the source, or else from the archive, to $scratch/source-wal.
 fetch_segment() { # SEGMENT BYTES
-  local name file output directory=$scratch/received
+  local name file output present directory=$scratch/received
   name=$(wal_name "$their_timelines" "$1")
   remove "$directory" "$scratch/source-wal"
   as_postgres mkdir "$directory"
@@ -632,11 +650,12 @@ fetch_segment() { # SEGMENT BYTES
   if output=$(as_postgres env LC_ALL=C timeout --foreground 600 "$BIN/pg_receivewal" -w -d "$timeouts $upstream application_name=rejoin.sh" \
     -D "$directory" --no-loop --no-sync --endpos="$(format_lsn $(($1 * segment_size + $2 - 1)))" 2>&1); then
     for file in "$directory/$name"{,.partial}; do
-      if [ -e "$file" ]; then as_postgres ln "$file" "$scratch/source-wal"; return; fi
+      if [ -e "$file" ] && as_postgres ln "$file" "$scratch/source-wal"; then return; fi
     done
   fi
   # The source names a segment that it has removed. Any other error may be temporary, and must not cause a full copy.
-  if [[ -z $rebuild && $output != *'termination of replication stream'*"$name"* && $(source_has_wal "$name") != f ]]; then
+  if [[ $output == *"$name has already been removed"* ]]; then present=f; else present=$(source_has_wal "$name"); fi
+  if [[ -z $rebuild && ($present == t || (-z $present && $output != *'termination of replication stream'*"$name"*)) ]]; then
     fail "cannot copy the WAL file $name from $primary to $scratch: $(head -n 1 <<<"$output")."
   fi
   restore_segment "$name" "$scratch/source-wal"
@@ -753,7 +772,8 @@ find_places() {
     location=${WAL_DIRECTORY:-$(readlink "$state.wal" || wal_directory_of_primary)}
   fi
   places[pg_wal]=$(readlink -m "${location:-$DATA/pg_wal}")
-  tablespaces=$(source_tablespaces)
+  tablespaces_known=yes
+  tablespaces=$(source_tablespaces) || tablespaces_known=''
   while IFS='|' read -r link location; do
     [ -z "$link" ] || is_relocated "$link" || places[$link]=$(readlink -m "$location")
   done <<<"$tablespaces"
@@ -862,8 +882,12 @@ periodic='' # set by the host check, which must stay cheap on a large database
 
 examine_source() {
   local reply position read_only names
-  system='' timeline='' fact[source]=unreachable
-  reply=$(as_upstream IDENTIFY_SYSTEM -c 'SHOW transaction_read_only' -c 'SHOW synchronous_standby_names') || return 0
+  system='' timeline='' login_error='' fact[source]=unreachable
+  if ! reply=$(as_upstream IDENTIFY_SYSTEM -c 'SHOW transaction_read_only' -c 'SHOW synchronous_standby_names' 2>&1); then
+    login_error=$(first_error "$reply")
+    return
+  fi
+  reply=$(sed -nE '/^[0-9]+ [0-9]+ /,$p' <<<"$reply") # without the warnings of the login
   { read -r system timeline position _; read -r read_only; read -r names || true; } <<<"$reply"
   source_position=$(lsn "$position")
   fact[source]=primary
@@ -897,7 +921,11 @@ examine_data() {
   else
     set_data usable
   fi
-  if is data 'usable|damaged|restoring' && is_marked; then set_data broken 'is unusable after an interrupted pg_rewind or copy'; fi
+  if is data usable && is_marked && [[ -e $state/.rewind && -z $rebuild ]]; then
+    set_data rewinding 'is partly rewound to another history'
+  elif is data 'usable|damaged|restoring' && is_marked; then
+    set_data broken 'is unusable after an interrupted pg_rewind or copy'
+  fi
 }
 
 # The control file of a copy shows the state of its source until the first start.
@@ -907,7 +935,7 @@ examine_role() {
   fact[role]=standby fact[writable]='' fact[later_timeline]=''
   case ${fact[data]} in
     damaged) [ -e "$DATA/standby.signal" ] || fact[role]=primary ;;
-    usable)
+    usable | rewinding)
       is_standby || is_unstarted_copy || fact[role]=primary
       if ((${timeline:-0} > $(own_timeline))); then fact[later_timeline]=source; fi
       if [ -n "$timeline" ] && ((timeline < $(own_timeline))); then fact[later_timeline]=target; fi
@@ -946,7 +974,11 @@ examine_servers() {
 
 set_conflict() { fact[history]=conflict fact[history_detail]=$1; }
 set_early_divergence() { set_conflict "$DATA diverged at $(format_lsn "$diverged") without a timeline fork, which pg_rewind cannot detect"; }
-set_not_comparable() { set_conflict 'one of the servers lacks WAL from before the timeline fork, so their histories cannot be compared'; }
+
+set_not_comparable() {
+  require_absent_from_archive "$requested_file"
+  set_conflict 'one of the servers lacks WAL from before the timeline fork, so their histories cannot be compared'
+}
 
 # Two servers share a timeline ID if both were promoted, or if one started without standby.signal. pg_rewind compares
 # only the IDs and does nothing (pg_rewind.c, main).
@@ -1005,10 +1037,12 @@ examine_standby_history() {
 
 examine_history() {
   fact[history]='' fact[wal_removed]='' fork=''
-  is data 'usable|restoring' || return 0
+  is data 'usable|restoring|rewinding' || return 0
   find_fork || fail "cannot read the timeline history of $primary."
   diverged=$fork
-  if is_unstarted_copy && is data restoring; then
+  if is data rewinding && [ "$fork" != "$(cat "$state/.rewind")" ]; then
+    fact[history]=conflict
+  elif is_unstarted_copy && is data restoring; then
     fact[history]=behind
   elif is_unstarted_copy && [ -n "$fork" ]; then # pg_rewind would run crash recovery on it as a primary
     set_conflict "$DATA is a copy of an earlier primary"
@@ -1027,26 +1061,29 @@ logs_hints() {
 
 # Finds what would stop a rewind or a copy halfway.
 examine_files() {
-  local source_files error unreadable='could not open (file|directory) "(\./)?([^/"]+)".*Permission denied'
+  local error unreadable='could not open (file|directory) "(\./)?([^/"]+)".*Permission denied'
   find_places
-  fact[file_obstacle]=$(why_not_replaceable) fact[rewind_obstacle]='' fact[copy_obstacle]='' fact[space_obstacle]=''
+  fact[file_obstacle]=$(why_not_replaceable) fact[rewind_obstacle]='' fact[rewind_delay]='' fact[copy_obstacle]='' fact[space_obstacle]=''
   [ -z "${fact[file_obstacle]}" ] || return 0
   [ -n "$periodic" ] || fact[space_obstacle]=$(missing_space 'a base backup' copy_kilobytes)
   if [ -z "$REWIND" ]; then
     fact[rewind_obstacle]='REWIND is empty'
   elif ! source_files=$(list_source_files 2>&1); then
-    error=${source_files%%$'\n'*} error=${error##*:  }
-    fact[rewind_obstacle]="pg_rewind cannot read the files of $primary: ${error:-no response}"
+    error=$(first_error "$source_files")
+    fact[rewind_delay]="pg_rewind cannot read the files of $primary: $error"
     # pg_basebackup skips some subdirectories and links, so only this case is certain.
     if [[ -z $RESTORE && $error =~ $unreadable ]]; then
       fact[copy_obstacle]="the server on $primary cannot read ${BASH_REMATCH[3]} in its data directory. Move it, or change its owner"
     fi
+  elif [ -z "$tablespaces_known" ]; then
+    fact[rewind_delay]="the query for the tablespaces of $primary failed"
   elif [ -n "$reused_location" ]; then
     fact[rewind_obstacle]="$primary has another tablespace in $reused_location"
-  elif is data usable && ! logs_hints; then
-    fact[rewind_obstacle]='pg_rewind needs wal_log_hints or data checksums'
   else
-    fact[rewind_obstacle]=$(missing_space 'a rewind' rewind_kilobytes)
+    fact[rewind_delay]=$(missing_space 'a rewind' rewind_kilobytes)
+  fi
+  if ! has rewind_obstacle && is data usable && ! logs_hints; then
+    fact[rewind_obstacle]='pg_rewind needs wal_log_hints or data checksums'
   fi
 }
 
@@ -1066,7 +1103,7 @@ plan_rejoin() {
 #
 #   request          rejoin | rebuild | stop-first (the server could not be fenced)
 #   source           primary | fenced | standby | unreachable
-#   data             usable | empty | damaged | foreign; left by an interruption: installing | broken | restoring
+#   data             usable | empty | damaged | foreign; left by an interruption: installing | rewinding | broken | restoring
 #   role             primary | standby
 #   writable         the local server runs as a primary without the fence
 #   later_timeline   source | target
@@ -1078,17 +1115,31 @@ plan_rejoin() {
 #   wal_removed      the source lacks WAL that the server needs
 #   saved            all diverged WAL is saved
 #   *obstacle        why no action, no replacement of files, no rewind or no copy is possible, or why a copy does not fit
+#   rewind_delay     why a rewind fails now, without a proof that it is impossible
 declare -A fact=()
+retry_advice='The rewind can be retried. If the cause lasts, fix it or rebuild the node'
 
 is() { [[ ${fact[$1]-} =~ ^($2)$ ]]; }
 has() { [ -n "${fact[$1]-}" ]; }
 choose() { action=$1 reason=$2; }
 
-# Sets action (refuse, stop, resume, follow, rewind or copy) and its reason. Sets old_data to what a copy replaces:
+# Only missing or invalid WAL or data, or a missing capability, justifies a copy. Any other error may pass.
+proves_rewind_impossible() { # OUTPUT
+  grep -qE -f <(printf '%s\n' \
+    '^pg_rewind: \w+: could not (open file ".*/pg_wal/[^"]*": No such file|restore file|find common ancestor)' \
+    '^pg_rewind: \w+: could not (read|find previous) WAL record at [0-9A-F/]+: ' \
+    '^pg_rewind: \w+: could not read file ".*/pg_wal/[^"]*": read [0-9]+ of' \
+    '^pg_rewind: \w+: (end pointer|unexpected page modification|WAL record modifies a relation|file .* is of different type)' \
+    '^pg_rewind: \w+: (target server needs to use|"?full_page_writes"? must be enabled)' \
+    '(FATAL|PANIC): .*(could not locate .* checkpoint record|could not find redo location|invalid page|WAL ends before)' \
+    '^cp: cannot create hard link .*(not permitted|not supported|not implemented|cross-device link)') <<<"$1"
+}
+
+# Sets action (refuse, wait, stop, resume, follow, rewind or copy) and its reason. Sets old_data to what a copy replaces:
 # useless, redundant, saved, or unique if it may be the only copy of some rows.
 choose_action() {
   local why_copy=''
-  if is data 'empty|broken' || { is data restoring && is history 'contained|behind'; }; then
+  if is data 'empty|broken|rewinding' || { is data restoring && is history 'contained|behind'; }; then
     old_data=useless
   elif is history contained; then
     old_data=redundant
@@ -1098,7 +1149,7 @@ choose_action() {
     old_data=unique
   fi
 
-  if ! is data usable; then
+  if ! is data usable && ! { is data rewinding && is history diverged; }; then
     why_copy=${fact[data_detail]:-the data is unusable}
   elif is request rebuild; then
     why_copy='a rebuild was requested'
@@ -1130,11 +1181,13 @@ choose_action() {
     choose follow 'the server has not diverged, and needs no rewind'
   elif has file_obstacle; then
     choose refuse "${fact[file_obstacle]}"
-  elif [ -z "$why_copy" ]; then
+  elif [ -z "$why_copy" ] && ! has rewind_delay; then
     choose rewind 'the server has diverged from the source'
   elif has copy_obstacle; then
     choose refuse "${fact[copy_obstacle]}"
-  elif has space_obstacle && ! is data broken; then
+  elif [ -z "$why_copy" ]; then
+    choose wait "${fact[rewind_delay]}. $retry_advice"
+  elif has space_obstacle && ! is data 'broken|rewinding'; then
     choose refuse "${fact[space_obstacle]}, and $why_copy. Free disk space, or stop the server, empty its data directory and rebuild it"
   else
     choose copy "$why_copy"
@@ -1161,8 +1214,34 @@ run_wal_command() { # COMMAND FILE PATH SECONDS
   (cd "$DATA" && as_postgres timeout -k 5 "$left" sh -c "$command$rest") </dev/null 9<&-
 }
 
+requested_file='' # the last file that restore_segment was asked for
+
 restore_segment() { # FILE PATH [SECONDS]
+  requested_file=$1
   run_wal_command "$(configured restore_command)" "$1" "$2" "${3:-$ARCHIVE_SECONDS}" >/dev/null 2>&1 && [ -s "$2" ]
+}
+
+# Prints files that the archive should have.
+archived_files() {
+  as_rewind 'select last_archived_wal from pg_stat_archiver' 2>/dev/null || true
+  printf '%08X.history\n' "$timeline"
+  find "$DATA/pg_wal/archive_status" -name '*.done' -printf '%f\n' | sort | sed -n '1s/.done$//p'
+}
+
+# Ends the script unless a file that the rewind needs is proved to be lost. restore_command reports a missing file like
+# an outage, so it must deliver another file before and after it fails on this one.
+require_absent_from_archive() { # FILE
+  local other status=0 path=$scratch/probe
+  [[ -n $1 && -z $rebuild && -n $REWIND && -n $(configured restore_command) ]] && logs_hints || return 0
+  for other in $(archived_files); do
+    remove "$path"-*
+    restore_segment "$other" "$path-before" || continue
+    restore_segment "$1" "$path-needed" || status=$?
+    # Higher exit codes mean a timeout or a signal. A partial file means that the transfer failed.
+    if ((status > 0 && status < 124)) && [ ! -s "$path-needed" ] && restore_segment "$other" "$path-after"; then return; fi
+    break
+  done
+  fail "restore_command failed for the WAL file $1, which the archive may have. $retry_advice."
 }
 
 # A standby starts on the newest timeline in the archive, and fails if that does not contain its own position. Prints
@@ -1290,7 +1369,7 @@ resume_archiver() {
 }
 
 # Fails if it is unknown which WAL is abandoned. A switchover and an unfenced server stop before any examination.
-withhold_after_shutdown() (
+withhold_after_shutdown() {
   if ! has history; then
     examine_source
     ! is source unreachable && find_fork || return
@@ -1302,14 +1381,14 @@ withhold_after_shutdown() (
     fi
   fi
   [ -n "${diverged-}" ] && withhold_abandoned_wal
-)
+}
 
 # Resumes the archiver after the shutdown checkpoint, once only valid WAL is queued. Fails if that cannot happen.
 release_archiver() {
   local processes
   [ -n "$paused_archiver" ] && read_control && is_shut_down || return 0
   processes=$(server_processes)
-  if withhold_after_shutdown 2>/dev/null; then resume_archiver; else [[ $processes == *walsender* ]]; fi
+  if (withhold_after_shutdown) 2>/dev/null; then resume_archiver; else [[ $processes == *walsender* ]]; fi
 }
 
 # Without the first segment of a new timeline, recovery reads the old timeline's from pg_wal or the archive, and replays
@@ -1381,7 +1460,10 @@ save_diverged() {
   for ((first = last + 1; first > 1 && first * segment_size > diverged - (64 << 20); first--)); do
     save_segment $((first - 1)) || break
   done
-  [ $((first * segment_size)) -le "$diverged" ] || no_rewind="$DATA lacks WAL that it wrote after the timeline fork"
+  if ((first * segment_size > diverged)); then
+    [ "$action" = copy ] || require_absent_from_archive "$requested_file"
+    no_rewind="$DATA lacks WAL that it wrote after the timeline fork"
+  fi
   {
     as_postgres cp "$DATA/global/pg_control" "$saving" && as_postgres tee "$saving/pg_controldata.txt" <<<"$controlled" >/dev/null &&
       as_postgres find "$DATA/pg_wal/" -maxdepth 1 -name '*.history' -exec cp -t "$saving/wal" {} + &&
@@ -1837,6 +1919,7 @@ make_startable() {
 complete_installation() {
   local link place old
   local -A old_directories=()
+  remove "$state/.rewind"
   places=()
   {
     read -r old_data old_version
@@ -1862,6 +1945,52 @@ discard_installation() {
     [ -z "$place" ] || remove "$place"/.rejoin-{new,ready,gone}
   done <"$state/.install"
   remove "$state/.install"
+}
+
+### Generated from src/main/rejoin/repeat.sh by assemble.sh
+# Makes an interrupted pg_rewind repeatable. It creates and deletes files only in the staging directory. Through the hard
+# links, it overwrites blocks and files that another run from the same fork overwrites too. That run only needs the
+# original control file and WAL, and must not trust appended blocks.
+# $state/.rewind holds the fork, and $state/.sizes the original sizes of the relation files.
+
+relation_sizes() {
+  local link
+  for link in "${!places[@]}"; do
+    database_tree "$link" -type f -regex '.*/[0-9]+(\.[0-9]+)?' -regex '\./(base|global|PG_[^/]*)/.*' -printf "%s $link/%P\n" || return
+  done
+}
+
+# Replaces the hard links to the control file and to the WAL around the fork with copies. All WAL could be too large.
+copy_rewind_inputs() {
+  local file name segment files=(global/pg_control)
+  for file in "$DATA"/pg_wal/????????.history; do [ ! -e "$file" ] || files+=("pg_wal/${file##*/}"); done
+  for ((segment = $(last_segment); segment > 0 && segment >= fork / segment_size - 1; segment--)); do
+    name=pg_wal/$(wal_name "$own_timelines" "$segment")
+    [[ ! -e $DATA/$name || $source_files$'\n' != *"|$name"$'\n'* ]] || files+=("$name")
+  done
+  for file in "${files[@]}"; do
+    as_postgres cp --reflink=auto --remove-destination "$DATA/$file" "$DATA/.rejoin-new/$file" || return
+  done
+}
+
+record_rewind() {
+  local sizes
+  sizes=$(relation_sizes) && write_file "$state/.sizes" "$sizes" && write_file "$state/.rewind" "$fork"
+}
+
+undo_partial_rewind() {
+  local size file segment
+  relation_sizes | awk 'NR == FNR { size[$2] = $1; next } $2 in size && $1 > size[$2] { print size[$2], $2 }' "$state/.sizes" - |
+    while read -r size file; do as_postgres truncate -s "$size" "$DATA/$file"; done
+  # pg_rewind empties a segment before it copies it. Before the fork, both servers have the same content.
+  for file in $(database_entries pg_wal "${places[pg_wal]}" -regex '.*/[0-9A-F]{24}' -size "-${segment_size}c" -printf '%f\n'); do
+    segment=$(((16#${file:8:8} << 32) / segment_size + 16#${file:16:8}))
+    if ((segment < fork / segment_size)) && [ "$file" = "$(wal_name "$their_timelines" "$segment")" ] && fetch_segment "$segment" "$segment_size"; then
+      install_segment "$file"
+    else
+      remove "$DATA/pg_wal/$file"
+    fi
+  done
 }
 
 ### Generated from src/main/rejoin/rewind.sh by assemble.sh
@@ -1907,42 +2036,50 @@ stage_links() {
     setting restore_command "$(configured restore_command)" | as_postgres tee "$staged/postgresql.conf" >/dev/null
 }
 
-# Sets rewind_obstacle if it fails.
 run_pg_rewind() {
   local options=(--no-ensure-shutdown --progress) output status=0
   [ -z "$(configured restore_command)" ] || options+=(--restore-target-wal)
   say "rewinding $DATA"
-  { sync "$state" && mark_unusable; } || fail "cannot write the rewind marker to $DATA/PG_VERSION. Free disk space. Nothing was rewound."
-  output=$(cd "$DATA" && as_postgres env LC_ALL=C "$BIN/pg_rewind" -D "$DATA/.rejoin-new" --source-server="$timeouts $REWIND $address" \
-    "${options[@]}" 2>&1) || status=$?
+  { record_rewind && mark_unusable; } || fail "cannot write the rewind marker to $DATA/PG_VERSION. Free disk space. Nothing was rewound."
+  output=$(cd "$DATA" && as_postgres env LC_ALL=C PGOPTIONS="$(without_timeouts)" "$BIN/pg_rewind" -D "$DATA/.rejoin-new" \
+    --source-server="$timeouts $REWIND $address" "${options[@]}" 2>&1) || status=$?
   grep -vE 'copied$|: reading ' <<<"$output" || true
   [ "$status" != 0 ] || return 0
   # pg_rewind prints how much it needs to copy before it changes the first file.
-  if [ "$status" = 1 ] && [[ $output != *'need to copy'* && $output != *copied* ]]; then mark_usable; fi
-  fact[rewind_obstacle]="pg_rewind failed: $(sed -nE 's/^pg_rewind: (error|fatal): //p' <<<"$output" | tail -n 1)"
+  if is data usable && [[ $status == 1 && $output != *'need to copy'* && $output != *copied* ]]; then mark_usable; fi
+  [[ ! $output =~ could\ not\ restore\ file\ \"([0-9A-F]{24})\" ]] || require_absent_from_archive "${BASH_REMATCH[1]}"
+  step_failed pg_rewind "${output:-exit code $status}"
+}
+
+# Sets rewind_obstacle if the output proves that no rewind can succeed, and otherwise rewind_delay.
+step_failed() { # STEP OUTPUT
+  local kind=rewind_delay
+  ! proves_rewind_impossible "$2" || kind=rewind_obstacle
+  fact[$kind]="$1 failed: $(first_error "$2")"
 }
 
 # Updates the facts with the result.
 rewind() {
+  local output
   prepare_places
-  if ! await_checkpoint; then
-    fact[rewind_obstacle]="$primary has not completed a checkpoint since its promotion"
-  elif ! finish_crash_recovery; then
-    fact[rewind_obstacle]='crash recovery failed'
-  elif ! stage_links; then
-    fact[rewind_obstacle]="hard links cannot be created in $DATA"
+  if is data rewinding; then undo_partial_rewind; fi
+  if ! output=$(await_checkpoint 2>&1); then
+    fact[rewind_delay]="waiting for a checkpoint on $primary failed: $(first_error "$output")"
+  elif ! output=$(finish_crash_recovery 2>&1); then
+    step_failed 'crash recovery' "$output"
+  elif ! output=$({ export LC_ALL=C; stage_links && copy_rewind_inputs; } 2>&1); then
+    step_failed "linking the files of $DATA" "$output"
   else
     run_pg_rewind
   fi
-  if has rewind_obstacle; then
+  if has rewind_obstacle || has rewind_delay; then
     remove_staging
-    identify >/dev/null || fail "$primary stopped responding during the rejoin."
     examine_data
     return
   fi
   old_data=useless
   install_staged
-  fact[role]=standby fact[history]=contained
+  fact[data]=usable fact[role]=standby fact[history]=contained
   withhold_abandoned_wal # pg_rewind keeps the segment with the fork, but not its status file
   ! finds_wal || return 0
   mark_unusable
@@ -2167,13 +2304,14 @@ delete_broken_data() {
 
 copy() {
   local link
+  remove "$state/.rewind"
   find_places # a rewind or replay may have created or dropped tablespaces
   for link in "${!places[@]}"; do ! is_relocated "$link" || unset "places[$link]"; done
   [[ -e $DATA/pg_wal || ${places[pg_wal]-} != "$DATA/pg_wal" ]] ||
     say "the WAL will be in $DATA. If it belongs on another disk, set WAL_DIRECTORY in $settings."
   ! is_new_host || as_postgres chmod 700 "$DATA"
   prepare_places
-  if is data broken && [ -n "$(missing_space 'a base backup' copy_kilobytes)" ]; then delete_broken_data; fi
+  if is data 'broken|rewinding' && [ -n "$(missing_space 'a base backup' copy_kilobytes)" ]; then delete_broken_data; fi
   if restore_backup; then
     data_source=backup
   else
@@ -2243,7 +2381,7 @@ print_plan() {
   plan_rejoin
   say "action: $action, because $reason"
   [[ $action != copy || $old_data != unique ]] || say 'the previous data, or its diverged WAL, would be kept'
-  [ "$action" != refuse ]
+  [[ ! $action =~ ^(refuse|wait)$ ]]
 }
 
 require_quiesced() {
@@ -2396,6 +2534,8 @@ rejoin() {
     stop_for_rejoin
     [ "$action" = stop ] || complete_installation
   done
+  # A former primary stops even if its rewind must wait, because it would archive abandoned WAL and recycle needed WAL.
+  if [ "$action" = wait ] && is role standby; then fail "$reason."; fi
   [ "$action" = refuse ] || stop_and_replan
   [ "$action" != refuse ] || fail "$reason."
   as_postgres mkdir -p -m 700 "$state"
@@ -2407,7 +2547,7 @@ rejoin() {
     rewind) rewind; choose_action ;;
   esac
   case $action in
-    refuse) fail "$reason." ;;
+    refuse | wait) fail "$reason." ;;
     copy) say "$reason. A base backup is required."; replace_data ;;
   esac
   finish

@@ -47,7 +47,7 @@ resume_archiver() {
 }
 
 # Fails if it is unknown which WAL is abandoned. A switchover and an unfenced server stop before any examination.
-withhold_after_shutdown() (
+withhold_after_shutdown() {
   if ! has history; then
     examine_source
     ! is source unreachable && find_fork || return
@@ -59,14 +59,14 @@ withhold_after_shutdown() (
     fi
   fi
   [ -n "${diverged-}" ] && withhold_abandoned_wal
-)
+}
 
 # Resumes the archiver after the shutdown checkpoint, once only valid WAL is queued. Fails if that cannot happen.
 release_archiver() {
   local processes
   [ -n "$paused_archiver" ] && read_control && is_shut_down || return 0
   processes=$(server_processes)
-  if withhold_after_shutdown 2>/dev/null; then resume_archiver; else [[ $processes == *walsender* ]]; fi
+  if (withhold_after_shutdown) 2>/dev/null; then resume_archiver; else [[ $processes == *walsender* ]]; fi
 }
 
 # Without the first segment of a new timeline, recovery reads the old timeline's from pg_wal or the archive, and replays

@@ -17,8 +17,34 @@ run_wal_command() { # COMMAND FILE PATH SECONDS
   (cd "$DATA" && as_postgres timeout -k 5 "$left" sh -c "$command$rest") </dev/null 9<&-
 }
 
+requested_file='' # the last file that restore_segment was asked for
+
 restore_segment() { # FILE PATH [SECONDS]
+  requested_file=$1
   run_wal_command "$(configured restore_command)" "$1" "$2" "${3:-$ARCHIVE_SECONDS}" >/dev/null 2>&1 && [ -s "$2" ]
+}
+
+# Prints files that the archive should have.
+archived_files() {
+  as_rewind 'select last_archived_wal from pg_stat_archiver' 2>/dev/null || true
+  printf '%08X.history\n' "$timeline"
+  find "$DATA/pg_wal/archive_status" -name '*.done' -printf '%f\n' | sort | sed -n '1s/.done$//p'
+}
+
+# Ends the script unless a file that the rewind needs is proved to be lost. restore_command reports a missing file like
+# an outage, so it must deliver another file before and after it fails on this one.
+require_absent_from_archive() { # FILE
+  local other status=0 path=$scratch/probe
+  [[ -n $1 && -z $rebuild && -n $REWIND && -n $(configured restore_command) ]] && logs_hints || return 0
+  for other in $(archived_files); do
+    remove "$path"-*
+    restore_segment "$other" "$path-before" || continue
+    restore_segment "$1" "$path-needed" || status=$?
+    # Higher exit codes mean a timeout or a signal. A partial file means that the transfer failed.
+    if ((status > 0 && status < 124)) && [ ! -s "$path-needed" ] && restore_segment "$other" "$path-after"; then return; fi
+    break
+  done
+  fail "restore_command failed for the WAL file $1, which the archive may have. $retry_advice."
 }
 
 # A standby starts on the newest timeline in the archive, and fails if that does not contain its own position. Prints

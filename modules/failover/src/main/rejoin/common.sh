@@ -7,6 +7,12 @@ die() { say "$*" >&2; exit 1; }
 fail() { die "$* $outcome"; }
 outcome='Nothing was changed.'
 
+# Prints the first error in the output of a program, or else its last line.
+first_error() {
+  { grep -m 1 -E '(error|fatal|ERROR|FATAL|PANIC): ' <<<"$1" || tail -n 1 <<<"${1:-no response}"; } |
+    sed -E 's/.*(error|fatal|ERROR|FATAL|PANIC): +//'
+}
+
 settings=${FAILOVER_REJOIN_CONF:-/etc/failover-rejoin.conf}
 # shellcheck source=/dev/null
 [ ! -e "$settings" ] || . "$settings"

@@ -66,13 +66,14 @@ delete_broken_data() {
 
 copy() {
   local link
+  remove "$state/.rewind"
   find_places # a rewind or replay may have created or dropped tablespaces
   for link in "${!places[@]}"; do ! is_relocated "$link" || unset "places[$link]"; done
   [[ -e $DATA/pg_wal || ${places[pg_wal]-} != "$DATA/pg_wal" ]] ||
     say "the WAL will be in $DATA. If it belongs on another disk, set WAL_DIRECTORY in $settings."
   ! is_new_host || as_postgres chmod 700 "$DATA"
   prepare_places
-  if is data broken && [ -n "$(missing_space 'a base backup' copy_kilobytes)" ]; then delete_broken_data; fi
+  if is data 'broken|rewinding' && [ -n "$(missing_space 'a base backup' copy_kilobytes)" ]; then delete_broken_data; fi
   if restore_backup; then
     data_source=backup
   else

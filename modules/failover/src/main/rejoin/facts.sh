@@ -4,8 +4,12 @@ periodic='' # set by the host check, which must stay cheap on a large database
 
 examine_source() {
   local reply position read_only names
-  system='' timeline='' fact[source]=unreachable
-  reply=$(as_upstream IDENTIFY_SYSTEM -c 'SHOW transaction_read_only' -c 'SHOW synchronous_standby_names') || return 0
+  system='' timeline='' login_error='' fact[source]=unreachable
+  if ! reply=$(as_upstream IDENTIFY_SYSTEM -c 'SHOW transaction_read_only' -c 'SHOW synchronous_standby_names' 2>&1); then
+    login_error=$(first_error "$reply")
+    return
+  fi
+  reply=$(sed -nE '/^[0-9]+ [0-9]+ /,$p' <<<"$reply") # without the warnings of the login
   { read -r system timeline position _; read -r read_only; read -r names || true; } <<<"$reply"
   source_position=$(lsn "$position")
   fact[source]=primary
@@ -39,7 +43,11 @@ examine_data() {
   else
     set_data usable
   fi
-  if is data 'usable|damaged|restoring' && is_marked; then set_data broken 'is unusable after an interrupted pg_rewind or copy'; fi
+  if is data usable && is_marked && [[ -e $state/.rewind && -z $rebuild ]]; then
+    set_data rewinding 'is partly rewound to another history'
+  elif is data 'usable|damaged|restoring' && is_marked; then
+    set_data broken 'is unusable after an interrupted pg_rewind or copy'
+  fi
 }
 
 # The control file of a copy shows the state of its source until the first start.
@@ -49,7 +57,7 @@ examine_role() {
   fact[role]=standby fact[writable]='' fact[later_timeline]=''
   case ${fact[data]} in
     damaged) [ -e "$DATA/standby.signal" ] || fact[role]=primary ;;
-    usable)
+    usable | rewinding)
       is_standby || is_unstarted_copy || fact[role]=primary
       if ((${timeline:-0} > $(own_timeline))); then fact[later_timeline]=source; fi
       if [ -n "$timeline" ] && ((timeline < $(own_timeline))); then fact[later_timeline]=target; fi
@@ -88,7 +96,11 @@ examine_servers() {
 
 set_conflict() { fact[history]=conflict fact[history_detail]=$1; }
 set_early_divergence() { set_conflict "$DATA diverged at $(format_lsn "$diverged") without a timeline fork, which pg_rewind cannot detect"; }
-set_not_comparable() { set_conflict 'one of the servers lacks WAL from before the timeline fork, so their histories cannot be compared'; }
+
+set_not_comparable() {
+  require_absent_from_archive "$requested_file"
+  set_conflict 'one of the servers lacks WAL from before the timeline fork, so their histories cannot be compared'
+}
 
 # Two servers share a timeline ID if both were promoted, or if one started without standby.signal. pg_rewind compares
 # only the IDs and does nothing (pg_rewind.c, main).
@@ -147,10 +159,12 @@ examine_standby_history() {
 
 examine_history() {
   fact[history]='' fact[wal_removed]='' fork=''
-  is data 'usable|restoring' || return 0
+  is data 'usable|restoring|rewinding' || return 0
   find_fork || fail "cannot read the timeline history of $primary."
   diverged=$fork
-  if is_unstarted_copy && is data restoring; then
+  if is data rewinding && [ "$fork" != "$(cat "$state/.rewind")" ]; then
+    fact[history]=conflict
+  elif is_unstarted_copy && is data restoring; then
     fact[history]=behind
   elif is_unstarted_copy && [ -n "$fork" ]; then # pg_rewind would run crash recovery on it as a primary
     set_conflict "$DATA is a copy of an earlier primary"
@@ -169,26 +183,29 @@ logs_hints() {
 
 # Finds what would stop a rewind or a copy halfway.
 examine_files() {
-  local source_files error unreadable='could not open (file|directory) "(\./)?([^/"]+)".*Permission denied'
+  local error unreadable='could not open (file|directory) "(\./)?([^/"]+)".*Permission denied'
   find_places
-  fact[file_obstacle]=$(why_not_replaceable) fact[rewind_obstacle]='' fact[copy_obstacle]='' fact[space_obstacle]=''
+  fact[file_obstacle]=$(why_not_replaceable) fact[rewind_obstacle]='' fact[rewind_delay]='' fact[copy_obstacle]='' fact[space_obstacle]=''
   [ -z "${fact[file_obstacle]}" ] || return 0
   [ -n "$periodic" ] || fact[space_obstacle]=$(missing_space 'a base backup' copy_kilobytes)
   if [ -z "$REWIND" ]; then
     fact[rewind_obstacle]='REWIND is empty'
   elif ! source_files=$(list_source_files 2>&1); then
-    error=${source_files%%$'\n'*} error=${error##*:  }
-    fact[rewind_obstacle]="pg_rewind cannot read the files of $primary: ${error:-no response}"
+    error=$(first_error "$source_files")
+    fact[rewind_delay]="pg_rewind cannot read the files of $primary: $error"
     # pg_basebackup skips some subdirectories and links, so only this case is certain.
     if [[ -z $RESTORE && $error =~ $unreadable ]]; then
       fact[copy_obstacle]="the server on $primary cannot read ${BASH_REMATCH[3]} in its data directory. Move it, or change its owner"
     fi
+  elif [ -z "$tablespaces_known" ]; then
+    fact[rewind_delay]="the query for the tablespaces of $primary failed"
   elif [ -n "$reused_location" ]; then
     fact[rewind_obstacle]="$primary has another tablespace in $reused_location"
-  elif is data usable && ! logs_hints; then
-    fact[rewind_obstacle]='pg_rewind needs wal_log_hints or data checksums'
   else
-    fact[rewind_obstacle]=$(missing_space 'a rewind' rewind_kilobytes)
+    fact[rewind_delay]=$(missing_space 'a rewind' rewind_kilobytes)
+  fi
+  if ! has rewind_obstacle && is data usable && ! logs_hints; then
+    fact[rewind_obstacle]='pg_rewind needs wal_log_hints or data checksums'
   fi
 }
 

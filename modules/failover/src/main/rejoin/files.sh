@@ -55,7 +55,8 @@ find_places() {
     location=${WAL_DIRECTORY:-$(readlink "$state.wal" || wal_directory_of_primary)}
   fi
   places[pg_wal]=$(readlink -m "${location:-$DATA/pg_wal}")
-  tablespaces=$(source_tablespaces)
+  tablespaces_known=yes
+  tablespaces=$(source_tablespaces) || tablespaces_known=''
   while IFS='|' read -r link location; do
     [ -z "$link" ] || is_relocated "$link" || places[$link]=$(readlink -m "$location")
   done <<<"$tablespaces"

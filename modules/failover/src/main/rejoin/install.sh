@@ -128,6 +128,7 @@ make_startable() {
 complete_installation() {
   local link place old
   local -A old_directories=()
+  remove "$state/.rewind"
   places=()
   {
     read -r old_data old_version

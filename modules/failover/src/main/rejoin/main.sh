@@ -39,7 +39,7 @@ print_plan() {
   plan_rejoin
   say "action: $action, because $reason"
   [[ $action != copy || $old_data != unique ]] || say 'the previous data, or its diverged WAL, would be kept'
-  [ "$action" != refuse ]
+  [[ ! $action =~ ^(refuse|wait)$ ]]
 }
 
 require_quiesced() {
@@ -192,6 +192,8 @@ rejoin() {
     stop_for_rejoin
     [ "$action" = stop ] || complete_installation
   done
+  # A former primary stops even if its rewind must wait, because it would archive abandoned WAL and recycle needed WAL.
+  if [ "$action" = wait ] && is role standby; then fail "$reason."; fi
   [ "$action" = refuse ] || stop_and_replan
   [ "$action" != refuse ] || fail "$reason."
   as_postgres mkdir -p -m 700 "$state"
@@ -203,7 +205,7 @@ rejoin() {
     rewind) rewind; choose_action ;;
   esac
   case $action in
-    refuse) fail "$reason." ;;
+    refuse | wait) fail "$reason." ;;
     copy) say "$reason. A base backup is required."; replace_data ;;
   esac
   finish

@@ -40,42 +40,50 @@ stage_links() {
     setting restore_command "$(configured restore_command)" | as_postgres tee "$staged/postgresql.conf" >/dev/null
 }
 
-# Sets rewind_obstacle if it fails.
 run_pg_rewind() {
   local options=(--no-ensure-shutdown --progress) output status=0
   [ -z "$(configured restore_command)" ] || options+=(--restore-target-wal)
   say "rewinding $DATA"
-  { sync "$state" && mark_unusable; } || fail "cannot write the rewind marker to $DATA/PG_VERSION. Free disk space. Nothing was rewound."
-  output=$(cd "$DATA" && as_postgres env LC_ALL=C "$BIN/pg_rewind" -D "$DATA/.rejoin-new" --source-server="$timeouts $REWIND $address" \
-    "${options[@]}" 2>&1) || status=$?
+  { record_rewind && mark_unusable; } || fail "cannot write the rewind marker to $DATA/PG_VERSION. Free disk space. Nothing was rewound."
+  output=$(cd "$DATA" && as_postgres env LC_ALL=C PGOPTIONS="$(without_timeouts)" "$BIN/pg_rewind" -D "$DATA/.rejoin-new" \
+    --source-server="$timeouts $REWIND $address" "${options[@]}" 2>&1) || status=$?
   grep -vE 'copied$|: reading ' <<<"$output" || true
   [ "$status" != 0 ] || return 0
   # pg_rewind prints how much it needs to copy before it changes the first file.
-  if [ "$status" = 1 ] && [[ $output != *'need to copy'* && $output != *copied* ]]; then mark_usable; fi
-  fact[rewind_obstacle]="pg_rewind failed: $(sed -nE 's/^pg_rewind: (error|fatal): //p' <<<"$output" | tail -n 1)"
+  if is data usable && [[ $status == 1 && $output != *'need to copy'* && $output != *copied* ]]; then mark_usable; fi
+  [[ ! $output =~ could\ not\ restore\ file\ \"([0-9A-F]{24})\" ]] || require_absent_from_archive "${BASH_REMATCH[1]}"
+  step_failed pg_rewind "${output:-exit code $status}"
+}
+
+# Sets rewind_obstacle if the output proves that no rewind can succeed, and otherwise rewind_delay.
+step_failed() { # STEP OUTPUT
+  local kind=rewind_delay
+  ! proves_rewind_impossible "$2" || kind=rewind_obstacle
+  fact[$kind]="$1 failed: $(first_error "$2")"
 }
 
 # Updates the facts with the result.
 rewind() {
+  local output
   prepare_places
-  if ! await_checkpoint; then
-    fact[rewind_obstacle]="$primary has not completed a checkpoint since its promotion"
-  elif ! finish_crash_recovery; then
-    fact[rewind_obstacle]='crash recovery failed'
-  elif ! stage_links; then
-    fact[rewind_obstacle]="hard links cannot be created in $DATA"
+  if is data rewinding; then undo_partial_rewind; fi
+  if ! output=$(await_checkpoint 2>&1); then
+    fact[rewind_delay]="waiting for a checkpoint on $primary failed: $(first_error "$output")"
+  elif ! output=$(finish_crash_recovery 2>&1); then
+    step_failed 'crash recovery' "$output"
+  elif ! output=$({ export LC_ALL=C; stage_links && copy_rewind_inputs; } 2>&1); then
+    step_failed "linking the files of $DATA" "$output"
   else
     run_pg_rewind
   fi
-  if has rewind_obstacle; then
+  if has rewind_obstacle || has rewind_delay; then
     remove_staging
-    identify >/dev/null || fail "$primary stopped responding during the rejoin."
     examine_data
     return
   fi
   old_data=useless
   install_staged
-  fact[role]=standby fact[history]=contained
+  fact[data]=usable fact[role]=standby fact[history]=contained
   withhold_abandoned_wal # pg_rewind keeps the segment with the fork, but not its status file
   ! finds_wal || return 0
   mark_unusable

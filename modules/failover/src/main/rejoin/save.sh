@@ -42,7 +42,10 @@ save_diverged() {
   for ((first = last + 1; first > 1 && first * segment_size > diverged - (64 << 20); first--)); do
     save_segment $((first - 1)) || break
   done
-  [ $((first * segment_size)) -le "$diverged" ] || no_rewind="$DATA lacks WAL that it wrote after the timeline fork"
+  if ((first * segment_size > diverged)); then
+    [ "$action" = copy ] || require_absent_from_archive "$requested_file"
+    no_rewind="$DATA lacks WAL that it wrote after the timeline fork"
+  fi
   {
     as_postgres cp "$DATA/global/pg_control" "$saving" && as_postgres tee "$saving/pg_controldata.txt" <<<"$controlled" >/dev/null &&
       as_postgres find "$DATA/pg_wal/" -maxdepth 1 -name '*.history' -exec cp -t "$saving/wal" {} + &&

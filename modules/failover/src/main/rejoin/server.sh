@@ -104,7 +104,7 @@ request_stop() {
 # Succeeds once the server has stopped, and fails if the shutdown hangs. After the shutdown checkpoint, the server waits
 # only for its archiver and its standbys, so a short time without progress is enough.
 await_shutdown() { # PID_OF_STOP_COMMAND
-  local started=$SECONDS polled=$SECONDS progressed=$SECONDS processes previous=''
+  local started=$SECONDS polled=$SECONDS progressed=$SECONDS processes previous='' receiver_polls=0
   while is_running; do
     sleep 0.05
     release_archiver || return
@@ -113,6 +113,8 @@ await_shutdown() { # PID_OF_STOP_COMMAND
     if [[ -n $STOP && ! -d /proc/$1 ]] && ((SECONDS - started > 2)) && ! is_stopping && is_running; then
       fail "cannot stop the server in $DATA. Check STOP in $settings."
     fi
+    # A WAL receiver that is ahead of its upstream can ignore the shutdown until wal_receiver_timeout.
+    if [[ $processes == *walreceiver* ]] && is_stopping && ((++receiver_polls > 4)); then return 1; fi
     if [ "$processes" != "$previous" ] || ! read_control || ! is_shut_down; then previous=$processes progressed=$SECONDS; fi
     ((SECONDS - progressed < 15 && SECONDS - started < STOP_SECONDS)) || return 1
   done

@@ -16,14 +16,23 @@ as_upstream() {
     psql -w -XAtq -F ' ' -v ON_ERROR_STOP=1 -d "$timeouts $upstream dbname=replication replication=true" -c "$@"
 }
 
+# Prints options that override the time limits of the source's roles and databases.
+without_timeouts() {
+  local names=(statement lock idle_in_transaction_session) major=${version:-0}
+  major=${major//[!0-9]/}
+  ((10#0$major < 14)) || names+=(idle_session)
+  ((10#0$major < 17)) || names+=(transaction)
+  printf -- '-c %s_timeout=0 ' "${names[@]}"
+}
+
 # With the default search_path, a user's function could run in place of a built-in one.
 as_rewind() {
-  [ -n "$REWIND" ] && as_postgres timeout --foreground 120 \
+  [ -n "$REWIND" ] && as_postgres env PGOPTIONS="$(without_timeouts)" timeout --foreground 120 \
     psql -w -XAtq -v ON_ERROR_STOP=1 -d "$timeouts $REWIND $address" -c 'set search_path = pg_catalog, pg_temp' -c "$@"
 }
 
 identify() { as_upstream IDENTIFY_SYSTEM; }
-connection_error() { echo "cannot connect to $primary as the REPLICATION user. Check its pg_hba.conf and the local .pgpass of $owner"; }
+connection_error() { echo "cannot connect to $primary as the REPLICATION user${login_error:+: $login_error}. Check its pg_hba.conf and the local .pgpass of $owner"; }
 primary_version() { as_upstream 'SHOW server_version_num' | sed 's/....$//' || fail "$(connection_error)."; }
 primary_history() { as_upstream "TIMELINE_HISTORY $timeline" | sed '1s/^[^ ]* //'; }
 
@@ -32,7 +41,7 @@ source_has_wal() { as_rewind "select (pg_stat_file('pg_wal/$1', true)).size is n
 
 # Prints "LINK|LOCATION" for each tablespace.
 source_tablespaces() {
-  as_rewind "select 'pg_tblspc/' || oid, pg_tablespace_location(oid) from pg_tablespace where pg_tablespace_location(oid) like '/%'" 2>/dev/null || true
+  as_rewind "select 'pg_tblspc/' || oid, pg_tablespace_location(oid) from pg_tablespace where pg_tablespace_location(oid) like '/%'" 2>/dev/null
 }
 
 # Prints the primary's WAL directory if this host has the same one. Only a superuser can read that link.
@@ -61,15 +70,16 @@ list_source_files() {
 # privilege to run CHECKPOINT, this waits for the next one, which can take minutes.
 await_checkpoint() {
   local i reported
-  for ((i = 0; i < 300; i++)); do
+  for ((i = 0; i < 120; i++)); do
     reported=$(as_rewind 'select timeline_id from pg_control_checkpoint()') || return
     [ "$reported" != "$timeline" ] || return 0
-    [ "$i" = 0 ] || { sleep 1 && continue; }
+    ((i % 10 == 0)) || { sleep 1 && continue; }
     # The slot keeps this additional checkpoint from removing WAL that another node needs.
     # shellcheck disable=SC2016 # the shell that psql starts expands it
     SOURCE="$timeouts $REWIND $address" as_upstream "CREATE_REPLICATION_SLOT rejoin_$$ TEMPORARY PHYSICAL RESERVE_WAL" \
-      -c '\! psql -w -Xq -d "$SOURCE" -c checkpoint' >/dev/null || true
+      -c '\! psql -w -Xq -d "$SOURCE" -c checkpoint' >/dev/null 2>&1 || true
   done
+  echo 'none has completed since the promotion. Run CHECKPOINT there, or grant pg_checkpoint to the REWIND user'
   return 1
 }
 

@@ -75,7 +75,7 @@ has_later_timeline() {
 
 # Copies the start of a segment from the source, or else from the archive, to $scratch/source-wal.
 fetch_segment() { # SEGMENT BYTES
-  local name file output directory=$scratch/received
+  local name file output present directory=$scratch/received
   name=$(wal_name "$their_timelines" "$1")
   remove "$directory" "$scratch/source-wal"
   as_postgres mkdir "$directory"
@@ -84,11 +84,12 @@ fetch_segment() { # SEGMENT BYTES
   if output=$(as_postgres env LC_ALL=C timeout --foreground 600 "$BIN/pg_receivewal" -w -d "$timeouts $upstream application_name=rejoin.sh" \
     -D "$directory" --no-loop --no-sync --endpos="$(format_lsn $(($1 * segment_size + $2 - 1)))" 2>&1); then
     for file in "$directory/$name"{,.partial}; do
-      if [ -e "$file" ]; then as_postgres ln "$file" "$scratch/source-wal"; return; fi
+      if [ -e "$file" ] && as_postgres ln "$file" "$scratch/source-wal"; then return; fi
     done
   fi
   # The source names a segment that it has removed. Any other error may be temporary, and must not cause a full copy.
-  if [[ -z $rebuild && $output != *'termination of replication stream'*"$name"* && $(source_has_wal "$name") != f ]]; then
+  if [[ $output == *"$name has already been removed"* ]]; then present=f; else present=$(source_has_wal "$name"); fi
+  if [[ -z $rebuild && ($present == t || (-z $present && $output != *'termination of replication stream'*"$name"*)) ]]; then
     fail "cannot copy the WAL file $name from $primary to $scratch: $(head -n 1 <<<"$output")."
   fi
   restore_segment "$name" "$scratch/source-wal"

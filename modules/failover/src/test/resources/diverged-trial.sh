@@ -93,13 +93,15 @@ interrupted() {
   # The file size limit kills the real pg_rewind in the middle of its writes. The script is killed with it.
   mkdir bin
   ln -s "$bin"/{postgres,pg_ctl,pg_controldata,pg_waldump,pg_receivewal,pg_basebackup} bin
-  printf '#!/bin/bash\necho run >>%q\nulimit -c 0 -f 512\n%q "$@"\nkill -KILL 0\n' "$here/rewinds" "$bin/pg_rewind" >bin/pg_rewind
+  printf '#!/bin/bash\nulimit -c 0 -f 512\n%q "$@"\nkill -KILL 0\n' "$bin/pg_rewind" >bin/pg_rewind
   chmod +x bin/pg_rewind
   echo "BIN='$here/bin'" >>rejoin.conf
   ! rejoin || false
   [ ! -e a/backup_label ]
   ! start a 2>/dev/null || false
   grep -q interrupted-pg_rewind a.log
+
+  ln -sf "$bin/pg_rewind" bin
 
   # A systemd unit that this user may control through sudo.
   cat >bin/sudo <<END
@@ -112,7 +114,7 @@ END
   chmod +x bin/{sudo,systemctl}
   PATH=$here/bin:$PATH rejoin
   grep -q 'systemctl start postgresql' units
-  [ "$(cat rewinds)" = run ]
+  ! grep copying output || false
   grep -q 'cause of the crash' saved/diverged-*/log/*
   grep -q 'begun before the fork' saved/diverged-*/wal/*
   grep -q 'in production' saved/diverged-*/pg_controldata.txt

@@ -45,6 +45,14 @@ class RejoinChoiceTest {
           data=broken space_obstacle=x                                  | copy useless
           data=restoring history=behind                                 | copy useless
           data=restoring history=conflict                               | copy unique
+          history=diverged rewind_delay=x                               | wait
+          history=diverged rewind_delay=x space_obstacle=x              | wait
+          history=diverged rewind_delay=x rewind_obstacle=x             | copy unique
+          history=diverged rewind_delay=x request=rebuild               | copy unique
+          data=rewinding history=diverged                               | rewind
+          data=rewinding history=diverged rewind_delay=x                | wait
+          data=rewinding history=diverged rewind_obstacle=x             | copy useless
+          data=rewinding history=behind                                 | copy useless
           data=installing                                               | resume
           request=stop-first writable=yes source=unreachable obstacle=x | stop
           request=stop-first writable=yes later_timeline=               | stop

@@ -51,7 +51,7 @@ class RejoinScriptIT {
   }
 
   @Test
-  void killedRewindFallsBackToBaseBackupAndReportsLoss() throws Exception {
+  void killedRewindIsRepeatedAndReportsLoss() throws Exception {
     ScriptReport.Parts parts = runDivergenceScenario("interrupted");
 
     ScriptReport script = new ScriptReport("a", parts.summary(), false);
@@ -135,6 +135,49 @@ class RejoinScriptIT {
     run(asPostgres("bash", directory + "/backup.sh", scenario, freePort(), freePort()));
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "shutdown_with_backlog",
+        "unfenced_shutdown",
+        "archive_mode_always",
+        "complete_switchover",
+        "switchover_with_broken_stream",
+        "killed_during_shutdown"
+      })
+  void formerPrimaryArchivesOnlyWalBeforeTheFork(String scenario) throws Exception {
+    runRewindScenario(scenario);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "standby_before_fork",
+        "standby_past_fork",
+        "crashed_standby_past_fork",
+        "standby_with_wal_past_fork"
+      })
+  void standbyFollowsNewTimelineDespiteAbandonedWalInArchive(String scenario) throws Exception {
+    runRewindScenario(scenario);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "refused_logins",
+        "full_disk",
+        "cut_connections",
+        "failing_restore_command",
+        "lost_segment"
+      })
+  void failedRewindLeadsToCopyOnlyIfProvedImpossible(String scenario) throws Exception {
+    runRewindScenario(scenario);
+  }
+
+  private void runRewindScenario(String scenario) throws Exception {
+    run(asPostgres("bash", directory + "/rewind.sh", scenario, freePort(), freePort(), freePort()));
+  }
+
   private ScriptReport.Parts runDivergenceScenario(String scenario) throws Exception {
     run(asPostgres("bash", directory + "/diverged.sh", scenario, freePort(), freePort()));
     List<String> reports = new ArrayList<>();
@@ -149,6 +192,7 @@ class RejoinScriptIT {
     Files.copy(Path.of("src/test/resources/rejoin-trial.sh"), directory.resolve("trial.sh"));
     Files.copy(Path.of("src/test/resources/diverged-trial.sh"), directory.resolve("diverged.sh"));
     Files.copy(Path.of("src/test/resources/recovery-trial.sh"), directory.resolve("recovery.sh"));
+    Files.copy(Path.of("src/test/resources/rewind-trial.sh"), directory.resolve("rewind.sh"));
     Files.copy(Path.of("src/test/resources/backup-trial.sh"), directory.resolve("backup.sh"));
     Files.copy(Path.of("src/test/resources/lost-rows.sql"), directory.resolve("lost-rows.sql"));
     if (isRoot()) {
