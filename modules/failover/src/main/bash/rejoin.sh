@@ -2505,7 +2505,7 @@ follow() {
   # As pg_rewind does: nothing would advance these slots.
   ! is role primary || as_postgres find "$DATA/pg_replslot/" -mindepth 1 -delete
   withhold_abandoned_wal
-  # Nobody has written beyond a primary's shutdown checkpoint on its timeline.
+  # A primary's timeline has no WAL beyond its shutdown checkpoint.
   { is role primary && ((timeline == $(own_timeline) + 1)); } || prepare_timeline_switches
   configure_standby
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.supervise.rejoin;
 
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import java.time.Duration;
@@ -147,6 +148,14 @@ public final class RejoinCoordinator {
       }
       for (RepointCandidate standby : RepointCandidate.disconnected(cluster)) {
         queue.add(cluster, standby.node().id(), 0, () -> reconcile(standby, queue));
+      }
+      for (NodeObservations node : cluster.others()) {
+        NodeId id = node.node().id();
+        if (isStoppedByFailedRejoin(cluster, node)
+            && candidates.stream().noneMatch(it -> it.node().equals(id))) {
+          long attempts = scheduleFor(node.node()).attempts();
+          queue.add(cluster, id, attempts, () -> retryStandby(cluster, node, queue));
+        }
       }
     }
     queue.runInOrder();
@@ -308,17 +317,35 @@ public final class RejoinCoordinator {
       scheduleFor(node);
       return;
     }
-    if (!isAdmitted(cluster, standby.standby(), queue)
-        || !isRejoinDue(standby.standby(), standby.primary())) {
+    String reason = standby.obstacle(ambiguousTimelines).map(": "::concat).orElse("");
+    rejoinStandby(standby.cluster(), standby.standby(), reason, queue);
+  }
+
+  /** No probe shows the divergence of a standby that a failed rewind has left stopped. */
+  private boolean isStoppedByFailedRejoin(ClusterObservations cluster, NodeObservations node) {
+    RejoinSchedule schedule = schedules.get(node.node().id());
+    return node.failure().filter(it -> it.kind().meaning() != FailureKind.Meaning.ALIVE).isPresent()
+        && node.lastKnown().map(ServerState::inRecovery).orElse(true)
+        && (cluster.rejoinFailure(node.node()).isPresent() || (schedule != null && schedule.hasFailed()));
+  }
+
+  private void retryStandby(ClusterObservations cluster, NodeObservations standby, RejoinQueue queue) throws FailoverLogException {
+    if (mayModify(cluster, standby) && cluster.primary().filter(NodeObservations::acceptsWrites).isPresent()) {
+      rejoinStandby(cluster, standby, "", queue);
+    }
+  }
+
+  private void rejoinStandby(ClusterObservations observations, NodeObservations standby, String reason, RejoinQueue queue) throws FailoverLogException {
+    Cluster cluster = observations.cluster();
+    NodeObservations primary = observations.primary().orElseThrow();
+    if (!isAdmitted(cluster, standby, queue) || !isRejoinDue(standby, primary)) {
       return;
     }
     try {
-      failoverRepository.intendFollow(cluster, node, leadership.token());
-      String reason = standby.obstacle(ambiguousTimelines).map(": "::concat).orElse("");
-      String name = StandbyNameResolver.of(standby.standby(), standby.cluster());
-      startRejoin(
-          new Stranded(
-              cluster, node, standby.primary().node(), name, null, reason, false, false, false));
+      failoverRepository.intendFollow(cluster, standby.node(), leadership.token());
+      String name = StandbyNameResolver.of(standby, observations);
+      boolean mustSave = standby.lastKnown().isEmpty();
+      startRejoin(new Stranded(cluster, standby.node(), primary.node(), name, null, reason, false, mustSave, false));
     } catch (FailoverLogException logFailure) {
       if (logFailure.kind() == FailoverLogException.Kind.UNAVAILABLE) {
         throw logFailure;

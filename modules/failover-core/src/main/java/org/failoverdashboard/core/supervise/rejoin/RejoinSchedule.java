@@ -103,6 +103,10 @@ final class RejoinSchedule {
     return first;
   }
 
+  synchronized boolean hasFailed() {
+    return attemptFailed;
+  }
+
   synchronized long attempts() {
     return attemptCount;
   }

@@ -612,6 +612,19 @@ class RejoinCoordinatorTest {
   }
 
   @Test
+  void retriesDivergedStandbyThatFailedRewindLeftStopped() throws FailoverLogException {
+    fixture.testCluster = divergedCluster();
+    reconcileAfterDelay();
+    fixture.testCluster.refuses("gamma");
+    completeLastRejoin(false);
+
+    fixture.advance(Duration.ofSeconds(5));
+    rejoinCoordinator.reconcile();
+
+    assertThat(startedRejoins).containsExactly("gamma follows beta", "gamma follows beta");
+  }
+
+  @Test
   void manualStepsNameTheStandbysHost() throws FailoverLogException {
     fixture.testCluster = divergedCluster();
     RejoinCoordinator withoutCommand = createCoordinator(Optional.empty());
