@@ -11,6 +11,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.domain.SwitchoverForecast;
+import org.failoverdashboard.core.domain.SwitchoverPlan;
 import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,6 @@ final class SwitchoverPreparation {
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(8);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-  private static final long NEGLIGIBLE_REPLAY_BYTES = 4 << 20;
   private static final long MIN_RESERVE_BYTES = 128 << 10;
 
   /** Exceeds the time from the end of the preparation until writes stop. */
@@ -63,6 +63,7 @@ final class SwitchoverPreparation {
   private final NodeOperations servers;
   private final Time time;
   private final WalTransfer transfer;
+  private final SwitchoverReplay replay;
   private final SegmentFiller filler;
   private WaitTimer sinceLeaseCheck;
   private WaitTimer sinceTargetCheck;
@@ -81,6 +82,7 @@ final class SwitchoverPreparation {
     this.servers = servers;
     this.time = time;
     this.transfer = new WalTransfer(target, servers, time);
+    this.replay = new SwitchoverReplay(target, servers, time);
     this.filler = new SegmentFiller(primary, options.plan().awaitedStandbys(), servers, time);
     this.sinceLeaseCheck = new WaitTimer(time);
     this.sinceTargetCheck = new WaitTimer(time);
@@ -98,9 +100,10 @@ final class SwitchoverPreparation {
       check();
     }
     Duration catchUp = catchUpTarget(others);
+    boolean replaysPromptly = awaitReplay();
     NodeOperations.WalStatus wal = walStatus(primary);
     WaitTimer sinceStatus = new WaitTimer(time);
-    boolean fillsSegment = options.distantFollowers() && keepsUp(catchUp);
+    boolean fillsSegment = options.distantFollowers() && replaysPromptly && keepsUp(catchUp);
     // With archiving, the shutdown sends the rest of the segment and starts a new one (xlog.c,
     // ShutdownXLOG).
     boolean shutdownEndsSegment = wal.archives() && options.shutdown().isPlanned();
@@ -108,7 +111,7 @@ final class SwitchoverPreparation {
       catchUp = catchUpTarget(others);
     }
 
-    boolean keepsUp = keepsUp(catchUp);
+    boolean keepsUp = replaysPromptly && keepsUp(catchUp);
     List<Node> spare =
         options
             .plan()
@@ -127,6 +130,7 @@ final class SwitchoverPreparation {
                 .values());
     followers.awaitPosition(walStatus(target).flushed(), check);
     followers.require(needed);
+    requirePromptReplay(followers.awaitedDuringPause(needed), check);
     boolean slowShutdown =
         shutdownEndsSegment && (fillsSegment ? !fillBeforeShutdown(wal, sinceStatus) : !keepsUp);
     check();
@@ -155,10 +159,7 @@ final class SwitchoverPreparation {
     return filler.fill(wal, MIN_RESERVE_BYTES + expectedBytes, this::check);
   }
 
-  /**
-   * Returns how long the target would need to receive and replay its missing WAL if writes stopped
-   * now.
-   */
+  /** Returns how long the target would need to receive its missing WAL if writes stopped now. */
   private Duration catchUpTarget(List<Node> others)
       throws SwitchoverException, FailoverLogException, InterruptedException {
     WalTransfer.Progress progress = awaitLeastLag();
@@ -168,7 +169,7 @@ final class SwitchoverPreparation {
     if (progress.remaining() == null) {
       throw transfer.failure(progress);
     }
-    Duration pause = progress.total().plus(awaitReplay());
+    Duration pause = progress.total();
     if (pause.compareTo(SwitchoverForecast.MAX_CATCH_UP) > 0 && !options.acceptsLongPause()) {
       throw new SwitchoverException(
           SwitchoverRules.LONG_PAUSE_RULE,
@@ -201,29 +202,33 @@ final class SwitchoverPreparation {
   }
 
   /**
-   * Waits for a replay backlog, and returns the time for its rest. The promotion deals with blocked
-   * replay.
+   * Waits before any standby moves, and returns whether the target replays promptly. A stalled
+   * follower may move, because that terminates the sessions that block its replay.
    */
-  private Duration awaitReplay()
+  private boolean awaitReplay()
       throws SwitchoverException, FailoverLogException, InterruptedException {
-    WaitTimer timer = new WaitTimer(time);
-    NodeOperations.WalStatus wal = walStatus(target);
-    Lsn first = wal.replayed();
-    Lsn previous = Lsn.ZERO;
-    while (wal.flushed().bytesAheadOf(wal.replayed()) > NEGLIGIBLE_REPLAY_BYTES
-        && wal.replayed().compareTo(previous) > 0) {
-      if (timer.hasReached(CATCH_UP_TIMEOUT)) {
-        return timer
-            .elapsed()
-            .multipliedBy(wal.flushed().bytesAheadOf(wal.replayed()))
-            .dividedBy(Math.max(1, wal.replayed().bytesAheadOf(first)));
-      }
-      time.sleep(WaitTimer.INTERVAL);
-      check();
-      previous = wal.replayed();
-      wal = walStatus(target);
+    SwitchoverReplay.Backlog backlog =
+        replay.await(options.plan().targetQuorum(), this::check).orElse(null);
+    if (backlog == null) {
+      return true;
     }
-    return Duration.ZERO;
+    boolean onTarget = backlog.standby().equals(target);
+    if ((onTarget || !backlog.stalled()) && !options.acceptsLongPause()) {
+      throw backlog.refusal();
+    }
+    return !onTarget;
+  }
+
+  /** Repeats the test just before writes stop, because a backlog can build up within seconds. */
+  private void requirePromptReplay(SwitchoverPlan.Quorum followers, WaitTimer.Check check)
+      throws SwitchoverException, FailoverLogException, InterruptedException {
+    if (options.acceptsLongPause()) {
+      return;
+    }
+    SwitchoverReplay.Backlog backlog = replay.await(followers, check).orElse(null);
+    if (backlog != null) {
+      throw backlog.refusal();
+    }
   }
 
   /**

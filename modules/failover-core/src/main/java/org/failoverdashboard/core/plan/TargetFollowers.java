@@ -65,6 +65,22 @@ final class TargetFollowers {
     return plan.isServedBy(usableWith(List.of()));
   }
 
+  /**
+   * Returns the standbys whose replay the paused writes would wait for.
+   *
+   * @param late the standbys that move after writes have stopped; they are tried in turn, so each
+   *     of them counts
+   */
+  SwitchoverPlan.Quorum awaitedDuringPause(List<Node> late) {
+    List<Node> awaited = usableWith(List.of());
+    awaited.retainAll(plan.targetQuorum().members());
+    if (suffice()) {
+      return new SwitchoverPlan.Quorum(plan.targetQuorum().needed(), awaited);
+    }
+    awaited.addAll(candidates(late));
+    return new SwitchoverPlan.Quorum(awaited.size(), awaited);
+  }
+
   /** Tries the logins from the hosts, which interrupts no stream. */
   void testLogins(List<Node> standbys, WaitTimer.Check check)
       throws SwitchoverException, FailoverLogException, InterruptedException {

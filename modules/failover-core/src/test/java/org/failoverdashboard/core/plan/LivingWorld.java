@@ -3,8 +3,10 @@ package org.failoverdashboard.core.plan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.FailoverStep;
@@ -19,6 +21,9 @@ import org.failoverdashboard.regions.api.inventory.Node;
  * everything that was acknowledged.
  */
 final class LivingWorld extends FakeWorld implements SwitchoverListener {
+  /** The replay positions of the standbys that have a backlog. */
+  final Map<String, LongSupplier> replayPositions = new HashMap<>();
+
   /**
    * How far beta trails behind while it streams; a commit is acknowledged once one of them has it.
    */
@@ -135,6 +140,19 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
     requireRunning(primary);
     receiverNames.forEach(name -> server(name).receivesFrom = null);
     return receiverNames.size();
+  }
+
+  @Override
+  public WalStatus walStatus(Node node) throws NodeOperationException {
+    WalStatus wal = super.walStatus(node);
+    LongSupplier replayed = replayPositions.get(node.name());
+    return replayed == null
+        ? wal
+        : new WalStatus(
+            wal.flushed(),
+            new Lsn(Math.min(wal.flushed().bytes(), replayed.getAsLong())),
+            wal.segmentBytes(),
+            wal.archives());
   }
 
   @Override

@@ -2,11 +2,14 @@ package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SwitchoverPreparationTest extends LivingPrimary
     implements SwitchoverOptions.Environment {
@@ -129,6 +132,68 @@ final class SwitchoverPreparationTest extends LivingPrimary
 
     assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
     assertThat(world.padding).containsExactly(32L << 10, 64L << 10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"beta", "gamma"})
+  void waitsForReplayBeforeItStopsWrites(String standby) throws InterruptedException {
+    replayBacklog(standby, 12_000_000, 1_000_000);
+    world.onCall(
+        "quiesce alpha",
+        () ->
+            assertThat(world.replayPositions.get(standby).getAsLong())
+                .isGreaterThan(SEGMENT_BYTES - 1_000_000));
+
+    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"beta", "gamma"})
+  void slowReplayOfASmallBacklogNeedsConsent(String standby) throws InterruptedException {
+    replayBacklog(standby, 3_000_000, 10_000);
+
+    assertEndsUnnoticed("long-pause", standby + " has 2");
+    assertThat(world.log).doesNotContain("attach gamma");
+
+    world.state = "RUNNING";
+    assertThat(switchOver("long-pause")).isInstanceOf(FailoverResult.Completed.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"beta", "gamma"})
+  void stalledReplayOfTheTargetOrALateFollowerNeverStopsWrites(String standby)
+      throws InterruptedException {
+    cluster.standbyNames("gamma").writes("alpha", 1000);
+    replayBacklog(standby, 12_000_000, 0);
+
+    assertEndsUnnoticed("long-pause", "replay does not advance");
+  }
+
+  @Test
+  void continuesIfMovingAFollowerUnblocksItsReplay() throws InterruptedException {
+    replayBacklog("gamma", 12_000_000, 0);
+    world.onCall("await stream of gamma", world.replayPositions::clear);
+
+    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+  }
+
+  @Test
+  void ignoresTheBacklogOfAnAsynchronousStandby() throws InterruptedException {
+    cluster.standbyNames("").writes("alpha", 1000).streams("beta", 1000);
+    replayBacklog("gamma", 12_000_000, 0);
+
+    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+  }
+
+  private void replayBacklog(String standby, long bytes, long bytesPerSecond) {
+    world.servers.values().forEach(server -> server.position = SEGMENT_BYTES + 1000);
+    long start = time.nanoTime();
+    world.replayPositions.put(
+        standby,
+        () ->
+            SEGMENT_BYTES
+                - bytes
+                + bytesPerSecond * Duration.ofNanos(time.nanoTime() - start).toSeconds());
   }
 
   private void lagBySeconds(int seconds) {

@@ -102,7 +102,7 @@ class SwitchoverTest {
         .isEqualTo(
             new FailoverResult.Abandoned(
                 "target-lost",
-                "beta was detached at 0/00000082, but the WAL of alpha ends at 0/0000046A"));
+                "beta was detached at 0/000000A0, but the WAL of alpha ends at 0/00000488"));
     assertThat(world.promotions).isEmpty();
     assertThat(world.alphaAcceptsWrites()).isTrue();
   }
