@@ -18,6 +18,7 @@ import org.failoverdashboard.failover.api.RegionComponents;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.moves.OutageEstimate;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.views.ReplayBacklog;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +88,8 @@ public record FailureCoverage(
         describeDataLoss(prediction.decision().loss()),
         obstacle.isPresent()
             ? "until an operator acts"
-            : describeOutage(failoverDelay(scope, prediction), measuredMs),
+            : describeOutage(failoverDelay(scope, prediction), measuredMs)
+                + ReplayBacklog.outageClause(prediction.replayBacklogs()),
         measuredMs,
         evidenceIncidents.isEmpty() ? null : evidenceIncidents.getFirst().startedAt());
   }

@@ -120,6 +120,35 @@ final class LagDisplayIT extends BrowserTestBase {
     dashboardBrowser.screenshot("wal-removal-replication");
   }
 
+  @Test
+  void readinessReportsAReplayBacklogUntilItIsReplayed() throws Exception {
+    SqlClient primary = SqlClient.on(system.catalog().primary().orElseThrow());
+    SqlClient replica = SqlClient.on(standby);
+    replica.execute("alter system set recovery_min_apply_delay = '1h'", "select pg_reload_conf()");
+    try {
+      system.awaitCondition(
+          "delayed replay",
+          () ->
+              replica.holds(
+                  "select count(*) > 0 from pg_stat_activity where wait_event = 'RecoveryApplyDelay'"));
+      primary.execute(
+          "select pg_logical_emit_message(true, 'test', repeat('x', 1 << 20)) from generate_series(1, 24)");
+
+      system.awaitCondition("the finding", this::hasBacklogFinding);
+      assertThat(runCli("readiness catalog")).contains("MB of WAL to replay, which would add");
+    } finally {
+      replica.execute("alter system reset recovery_min_apply_delay", "select pg_reload_conf()");
+    }
+    system.awaitCondition("the end of the finding", () -> !hasBacklogFinding());
+  }
+
+  private boolean hasBacklogFinding() {
+    return client
+        .get("/api/v1/clusters/catalog/readiness")
+        .findValuesAsText("check")
+        .contains("replay-backlog");
+  }
+
   private void simulate(String fault) {
     dashboardBrowser.signIn("/simulate?fault=" + fault + "&target=node:catalog/" + standby.name());
     dashboardBrowser.field("duration_s").fill("300");

@@ -5,6 +5,7 @@ import java.util.Set;
 import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.core.archive.ArchiveGap;
 import org.failoverdashboard.monitoring.api.sharing.PeerView;
+import org.failoverdashboard.monitoring.api.views.ReplayBacklog;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param clientProblems the faults of the cluster's poolers and DNS names
  * @param safeguards those that the cluster is expected to have
  * @param peerViews the other instances' views in which a probe fails
+ * @param replayBacklogs those of the cluster's standbys
  */
 public record DeploymentFacts(
     boolean rejoins,
@@ -29,7 +31,8 @@ public record DeploymentFacts(
     List<HostCheck> hostChecks,
     List<ArchiveGap> archiveGaps,
     Set<Safeguard> safeguards,
-    List<PeerView> peerViews) {
+    List<PeerView> peerViews,
+    List<ReplayBacklog> replayBacklogs) {
   /** Creates the facts that all clusters share. */
   public DeploymentFacts(
       boolean rejoins,
@@ -47,6 +50,7 @@ public record DeploymentFacts(
         List.of(),
         List.of(),
         Set.of(),
+        List.of(),
         List.of());
   }
 
@@ -61,7 +65,8 @@ public record DeploymentFacts(
         hostChecks,
         archiveGaps,
         safeguards,
-        peerViews);
+        peerViews,
+        replayBacklogs);
   }
 
   /** Host access replaces the configured rejoin command. */
@@ -76,7 +81,8 @@ public record DeploymentFacts(
         hosts.checks(),
         archiveGaps,
         safeguards,
-        peerViews);
+        peerViews,
+        replayBacklogs);
   }
 
   public DeploymentFacts withArchiveGaps(List<ArchiveGap> gaps) {
@@ -90,7 +96,8 @@ public record DeploymentFacts(
         hostChecks,
         gaps,
         safeguards,
-        peerViews);
+        peerViews,
+        replayBacklogs);
   }
 
   public DeploymentFacts withSafeguards(Set<Safeguard> expected) {
@@ -104,7 +111,23 @@ public record DeploymentFacts(
         hostChecks,
         archiveGaps,
         expected,
-        peerViews);
+        peerViews,
+        replayBacklogs);
+  }
+
+  public DeploymentFacts withReplayBacklogs(List<ReplayBacklog> backlogs) {
+    return new DeploymentFacts(
+        rejoins,
+        rejoinsByName,
+        stopsPrimary,
+        controlRegion,
+        betterControlRegion,
+        clientProblems,
+        hostChecks,
+        archiveGaps,
+        safeguards,
+        peerViews,
+        backlogs);
   }
 
   public DeploymentFacts withPeerViews(List<PeerView> views) {
@@ -118,6 +141,7 @@ public record DeploymentFacts(
         hostChecks,
         archiveGaps,
         safeguards,
-        views);
+        views,
+        replayBacklogs);
   }
 }

@@ -33,6 +33,7 @@ public final class ReadinessTable {
               PromotionChecks.CHECKS,
               WriteChecks.CHECKS,
               SwitchoverChecks.CHECKS,
+              ReplayChecks.CHECKS,
               ClientChecks.CHECKS,
               RecoveryChecks.CHECKS,
               HostChecks.CHECKS,

@@ -2,6 +2,7 @@ package org.failoverdashboard.core.readiness;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
@@ -68,10 +69,18 @@ public final class VerdictRules {
     return new FailoverVerdict(
         FailoverState.READY,
         (survivesHostLoss(now, prediction)
-                ? "If the primary fails, %s will be promoted automatically."
-                : "If PostgreSQL crashes, %s will be promoted automatically. The loss of the primary's host needs an operator.")
-            .formatted(prediction.bestCandidate().orElseThrow().node().name()),
+                    ? "If the primary fails, %s will be promoted automatically."
+                    : "If PostgreSQL crashes, %s will be promoted automatically. The loss of the primary's host needs an operator.")
+                .formatted(prediction.bestCandidate().orElseThrow().node().name())
+            + describeBacklogs(readiness),
         failoverDelayMs(now, prediction, failoverDelay.orElse(Duration.ZERO)));
+  }
+
+  private static String describeBacklogs(Readiness readiness) {
+    return readiness.findings().stream()
+        .filter(it -> it.check().equals(ReplayChecks.BACKLOG_ID))
+        .map(it -> " " + it.consequence())
+        .collect(Collectors.joining());
   }
 
   private static boolean predatesRoleChange(Readiness readiness, DecisionSnapshot now) {

@@ -31,6 +31,7 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.RejoinFailure;
 import org.failoverdashboard.monitoring.api.sharing.PeerView;
+import org.failoverdashboard.monitoring.api.views.ReplayBacklog;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.SynchronousGoal;
@@ -140,6 +141,13 @@ final class Answers {
     deploymentFacts =
         deploymentFacts.withArchiveGaps(
             List.of(new ArchiveGap(start, 8, new WalFileNames(16 << 20), 5, method)));
+    return this;
+  }
+
+  Answers replayBacklog(String node, @Nullable Duration delay) {
+    deploymentFacts =
+        deploymentFacts.withReplayBacklogs(
+            List.of(new ReplayBacklog(cluster.node(node).id(), 378L << 20, delay)));
     return this;
   }
 

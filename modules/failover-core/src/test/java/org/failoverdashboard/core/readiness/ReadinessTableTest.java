@@ -507,6 +507,7 @@ class ReadinessTableTest {
                     .addFact("gamma", Kind.CHECKS_CERTIFICATE, "", "", ""),
             "certificate-expired",
             "certificate-ends beta"),
+        new Case(it -> it.replayBacklog("beta", null), "replay-backlog beta"),
         new Case(Answers::withoutRejoinCommand, "no-rejoin-command"),
         new Case(it -> it.addFact("beta", Kind.PGPOOL, "the role pgpool", "", ""), "pgpool"),
         new Case(

@@ -1,8 +1,10 @@
 package org.failoverdashboard.failover.api;
 
 import java.time.Duration;
+import java.util.List;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.monitoring.api.views.ReplayBacklog;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.jspecify.annotations.Nullable;
 
@@ -14,13 +16,15 @@ import org.jspecify.annotations.Nullable;
  *     operator
  * @param writesWait a clause on why commits would block for lack of standbys; null if they would
  *     not
+ * @param replayBacklogs those that the failover may wait for
  */
 public record FailoverPrediction(
     Cluster cluster,
     boolean losesPrimary,
     Decision decision,
     @Nullable Duration actsIn,
-    @Nullable String writesWait) {
+    @Nullable String writesWait,
+    List<ReplayBacklog> replayBacklogs) {
   /** Returns whether the cluster fails over automatically, at once or after a delay. */
   public boolean failsOver() {
     return decision.outcome() == DecisionOutcome.FAIL_OVER || actsIn != null;

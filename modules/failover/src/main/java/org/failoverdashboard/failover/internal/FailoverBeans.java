@@ -61,6 +61,8 @@ import org.failoverdashboard.failover.internal.servers.SlotNameStore;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -226,6 +228,7 @@ final class FailoverBeans {
   static ReadinessMonitor readiness(
       NodeConnections connections,
       MonitoringService monitoring,
+      LiveClusterViews views,
       SnapshotFactory snapshots,
       DeploymentInspector deployment,
       HostMonitor hosts,
@@ -259,6 +262,8 @@ final class FailoverBeans {
             time);
     snapshots.useReadiness(readiness::cached);
     readiness.includeArchiveGaps(archiveGaps::gaps);
+    readiness.includeNodeViews(
+        cluster -> views.cluster(cluster.name()).map(ClusterView::nodes).orElse(List.of()));
     readiness.includeSafeguards(cluster -> safeguards.get().expected(cluster));
     readiness.includeSlotNames(() -> slots.get().slotNames());
     readiness.includeClientProblems(cluster -> {

@@ -125,7 +125,8 @@ final class FailoverPredictor implements PredictionService {
         losesPrimary,
         decision,
         RuleTable.failsOverIn(hypotheticalSnapshot, decision).orElse(null),
-        waitReason.orElse(null));
+        waitReason.orElse(null),
+        readinessMonitor.reportedBacklogs(cluster));
   }
 
   @Override

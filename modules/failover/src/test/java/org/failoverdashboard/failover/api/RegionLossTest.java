@@ -50,6 +50,7 @@ class RegionLossTest {
         losesPrimary,
         new Decision("rule", outcome, "", null, List.of(), null, vetoes, List.of(), List.of()),
         null,
-        blockedWritesReason);
+        blockedWritesReason,
+        List.of());
   }
 }

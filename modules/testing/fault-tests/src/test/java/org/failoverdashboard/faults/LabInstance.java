@@ -46,6 +46,7 @@ import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.monitoring.domain.ClusterMonitor;
 import org.failoverdashboard.monitoring.domain.StateChangeEvents;
 import org.failoverdashboard.monitoring.internal.MonitoringAssembly;
@@ -107,6 +108,7 @@ final class LabInstance implements AutoCloseable {
             // Test instances publish their views, but do not subscribe to those of others.
             Map.entry(PeerViews.class, (PeerViews) List::of),
             Map.entry(MonitoringService.class, monitoring.monitors()),
+            Map.entry(LiveClusterViews.class, monitoring.liveState()),
             Map.entry(NodeConnections.class, monitoring.connections()),
             Map.entry(Inventory.class, inventory),
             Map.entry(InventoryEditor.class, new MaintenanceEditor(inventory)),

@@ -38,6 +38,7 @@ import org.failoverdashboard.core.readiness.OwnershipRecord;
 import org.failoverdashboard.core.readiness.OwnershipResolver;
 import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.core.readiness.RecoveryChecks;
+import org.failoverdashboard.core.readiness.ReplayChecks;
 import org.failoverdashboard.core.readiness.Safeguard;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.SettingComparator;
@@ -56,6 +57,8 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.monitoring.api.views.ReplayBacklog;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -120,6 +123,11 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   /** The expected safeguards that the last check of each cluster included. */
   private final Map<ClusterId, Set<Safeguard>> checkedSafeguards = new ConcurrentHashMap<>();
+
+  private volatile Function<Cluster, List<NodeView>> nodeViews = _ -> List.of();
+
+  /** The replay backlogs that the last check of each cluster included. */
+  private final Map<ClusterId, List<ReplayBacklog>> checkedBacklogs = new ConcurrentHashMap<>();
 
   private final HostMonitor hosts;
   private final ServerInspector inspector;
@@ -225,6 +233,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     checkedProblems.keySet().retainAll(known.keySet());
     checkedSafeguards.keySet().retainAll(known.keySet());
     checkedGaps.keySet().retainAll(known.keySet());
+    checkedBacklogs.keySet().retainAll(known.keySet());
     checkedHosts.keySet().retainAll(known.keySet());
     hosts.startDue(clusters.stream().map(ClusterObserved::observations).toList());
     Map<Boolean, List<ClusterObserved>> bySingleNode =
@@ -278,6 +287,9 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         || !safeguards.apply(clusterId(observed)).equals(checkedSafeguards.get(clusterId(observed)))
         || !hosts.facts(observed.observations()).equals(checkedHosts.get(clusterId(observed)))
         || !before.cluster().equals(observed.observations().cluster())
+        || ReplayBacklog.haveChanged(
+            nodeViews.apply(before.cluster()),
+            checkedBacklogs.getOrDefault(clusterId(observed), List.of()))
         || !ServerInspector.unavailableNodes(observed).containsAll(before.away())
         || !before.problems().equals(RecoveryChecks.observedProblems(observed.observations()))
         || (isHealthy(observed) && !before.whole());
@@ -368,6 +380,21 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   /** Returns the logical slots of each node at the last check. */
   public List<LogicalSlotState> logicalSlots(ClusterId cluster) {
     return lastInspections(cluster).stream().map(ServerInspection::logicalSlots).toList();
+  }
+
+  /** Sets the source of the views with each standby's lag analysis, which must not block. */
+  public void includeNodeViews(Function<Cluster, List<NodeView>> source) {
+    nodeViews = source;
+  }
+
+  /** Returns the replay backlogs that the last check reported as findings. */
+  public List<ReplayBacklog> reportedBacklogs(Cluster cluster) {
+    List<ReplayBacklog> backlogs = checkedBacklogs.getOrDefault(cluster.id(), List.of());
+    return cached(cluster.id()).findings().stream()
+        .filter(it -> it.check().equals(ReplayChecks.BACKLOG_ID))
+        .flatMap(it -> Optional.ofNullable(it.node()).flatMap(cluster::node).stream())
+        .flatMap(node -> backlogs.stream().filter(it -> it.node().equals(node.id())))
+        .toList();
   }
 
   /** Sets the source of archive gaps, which must not block. */
@@ -543,6 +570,10 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     checkedSafeguards.put(cluster.id(), expected);
     HostFacts hostFacts = hosts.facts(observed.observations());
     checkedHosts.put(cluster.id(), hostFacts);
+    List<ReplayBacklog> backlogs =
+        ReplayBacklog.of(
+            nodeViews.apply(cluster), checkedBacklogs.getOrDefault(cluster.id(), List.of()));
+    checkedBacklogs.put(cluster.id(), backlogs);
     Readiness readiness =
         ReadinessTable.of(
             snapshotProvider.apply(observed),
@@ -551,6 +582,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
                 .withClientProblems(problems)
                 .withHosts(hostFacts)
                 .withArchiveGaps(gaps)
+                .withReplayBacklogs(backlogs)
                 .withSafeguards(expected),
             ownership,
             time.now());

@@ -34,7 +34,7 @@ public record LagForecast(
         : outlook + " Replay would add about " + formatRounded(failoverDelay) + " to a failover.";
   }
 
-  private static String formatRounded(Duration estimate) {
+  static String formatRounded(Duration estimate) {
     long stepSeconds = estimate.toMinutes() >= 5 ? 60 : estimate.toMinutes() >= 1 ? 10 : 1;
     long steps = Math.max(1, Math.round(estimate.toMillis() / 1e3 / stepSeconds));
     return UnitFormat.time(Duration.ofSeconds(steps * stepSeconds));
