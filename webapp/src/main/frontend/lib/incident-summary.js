@@ -1,7 +1,7 @@
 // What the incident page opens with, and its merged rows. Pure.
 
 import { bytes, duration, ended, millis } from "./format.js";
-import { actsIn, running, waits } from "./incidents.js";
+import { actsIn, replayProgress, running, waits } from "./incidents.js";
 
 /**
  * Merges each run of waiting phases into one row, which lists every reason once, the current one first.
@@ -49,6 +49,9 @@ export function outage(incident, now) {
   return `Up to ${duration(earlierMs + lastMs)}${endedAt ? "" : " so far"}${periods}.`;
 }
 
+/** Describes the part of the outage that WAL replay took. */
+export const replayWait = ({ waiting, waited_ms: waited, backlog_bytes: backlog }) => `About ${duration(waited)}${waiting ? " so far" : ""}, for a backlog of at least ${bytes(backlog)}.`;
+
 /** @param reports the lost-transactions reports of the former primaries */
 export function loss({ new_primary: promoted, rpo_bytes: missing, loss_excluded: excluded, loss_unreviewed: due, loss_review: review }, reports) {
   const counted = reports.filter((report) => !report.loss_excluded);
@@ -63,6 +66,8 @@ export function nextAction(incident, now) {
   const delay = actsIn(incident, now);
   if (running(incident) && delay !== null) return `None. The failover starts in ${duration(delay)}, unless the primary returns.`;
   if (waits(incident, now)) return `An operator must act: ${ended(incident.phases.at(-1).reason)}`;
+  const replay = replayProgress(incident, now);
+  if (replay) return `None. The promotion waits for replay: ${replay}.`;
   if (running(incident)) return "None yet. Failover Dashboard is handling the incident.";
   if (incident.loss_unreviewed) return "Check what was lost, and record the review below.";
   return incident.awaiting_protection ? "Check that the cluster becomes protected again; see its current status below." : "None.";

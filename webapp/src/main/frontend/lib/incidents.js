@@ -8,7 +8,7 @@ export const running = (incident) => incident.ended_at === null;
 /** An incident stays open after its end until the cluster is protected again and any data loss is reviewed. */
 export const isOpen = (incident) => running(incident) || incident.awaiting_protection === true || incident.loss_unreviewed === true;
 
-const KINDS = { FAILOVER: "Failover", STALL: "Write stall", SWITCHOVER: "Switchover", DRILL: "Drill", DEGRADATION: "Degradation" };
+export const KINDS = { FAILOVER: "Failover", STALL: "Write stall", SWITCHOVER: "Switchover", DRILL: "Drill", DEGRADATION: "Degradation" };
 
 /** Names an incident's kind. An unavailable primary is called a failover only once a standby was promoted. */
 export const kindLabel = ({ kind, new_primary: promoted }) => (kind === "FAILOVER" && !promoted ? "Primary unavailable" : KINDS[kind] ?? kind);
@@ -22,6 +22,12 @@ export const waits = (incident, now) => {
   const stands = state === "BLOCKED" || (state === "RUNNING" && phases.at(-1)?.phase === "SUSPECTED" && now - Date.parse(begun) >= PROVED_WITHIN_MS);
   return stands && !incident.degradation && actsIn(incident, now) === null;
 };
+
+/** Reports come at least every 30 s. An old one must not hide that no instance continues the failover. */
+const MAX_REPORT_AGE_MS = 75_000;
+
+/** Returns the remaining WAL and time while a failover waits for replay, and otherwise null. */
+export const replayProgress = ({ replay_wait: wait }, now) => (wait?.waiting && now - Date.parse(wait.reported_at) < MAX_REPORT_AGE_MS ? wait.reason : null);
 
 /** Formats the data loss. Zero is shown only if loss was ruled out. */
 export function rpo({ new_primary: to, rpo_bytes: lost, loss_excluded: excluded }) {

@@ -5,7 +5,7 @@ import { h, place, show } from "../lib/dom.js";
 import { duration, millis, moment, time } from "../lib/format.js";
 import { Gone } from "../lib/gone.js";
 import { badge } from "../lib/icons.js";
-import { cause, loss, nextAction, outage } from "../lib/incident-summary.js";
+import { cause, loss, nextAction, outage, replayWait } from "../lib/incident-summary.js";
 import { headline, isOpen, kindLabel, rpo, running } from "../lib/incidents.js";
 import { ask, clusterPath, incidentPath, subject } from "../lib/links.js";
 import { clusterLook, incidentLooks } from "../lib/words.js";
@@ -90,6 +90,7 @@ function summary(incident, events, reports, now) {
   return [
     line("Cause", cause(incident, events)),
     line("Client outage", outage(incident, now)),
+    ...(incident.replay_wait ? [line("Wait for replay", replayWait(incident.replay_wait))] : []),
     line("Lost transactions", loss(incident, reports)),
     line("Next action", h("b", null, nextAction(incident, now))),
   ];

@@ -4,7 +4,7 @@ import { deeds, firstDeed } from "../lib/deeds.js";
 import { h, on } from "../lib/dom.js";
 import { duration, millis, plural, time } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
-import { actsIn, headline, isOpen, kindLabel, rpo, running, urgentFirst, waits } from "../lib/incidents.js";
+import { actsIn, headline, isOpen, kindLabel, KINDS, replayProgress, rpo, running, urgentFirst, waits } from "../lib/incidents.js";
 import { ask, clusterPath, incidentPath, path } from "../lib/links.js";
 import { mayAct } from "../lib/rights.js";
 import { incidentLook, phaseWord } from "../lib/words.js";
@@ -87,6 +87,7 @@ function banner(incident, state, now, whole) {
   const look = incidentLook(incident, now);
   const fault = incident.degradation && latestDegradation(incident, state.clusters);
   const last = !fault && incident.phases.at(-1);
+  const replay = replayProgress(incident, now);
   return h(
     "article",
     { class: `incident edge-${look.tone}${whole ? " whole" : ""}${running(incident) ? "" : " ended"}`, "data-key": incident.id, "data-incident": incident.state },
@@ -102,8 +103,9 @@ function banner(incident, state, now, whole) {
       hands(incident),
     ),
     fault && h("p", { class: "evidence" }, `${fault.cause} `, h("b", null, fault.effect), ` ${fault.action}`),
+    replay && h("p", { class: "evidence", "data-key": "replay" }, `${KINDS[incident.kind]} in progress: `, h("b", null, `${replay}.`)),
     whole && !fault && phases(incident),
-    whole && !fault && h("p", { class: "evidence" }, last?.reason ?? ""),
+    whole && !fault && !replay && h("p", { class: "evidence" }, last?.reason ?? ""),
   );
 }
 

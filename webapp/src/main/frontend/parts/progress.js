@@ -23,8 +23,9 @@ const STEPS = {
   UNFENCE: "accept writes again",
 };
 
-function underWay({ state, approval }) {
+function underWay({ state, approval, progress: detail }) {
   if (state === "AWAITS_APPROVAL") return `Another user must approve by ${clock(approval.until)}: ${approval.loss}`;
+  if (detail) return `In progress: ${detail}`;
   return state === "WAITING" ? "Queued for the leader instance" : "In progress";
 }
 

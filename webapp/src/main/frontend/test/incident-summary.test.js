@@ -6,6 +6,14 @@ import { cause, loss, mergedEvents, mergedPhases, nextAction, outage } from "../
 const phase = (name, ms, reason = name) => ({ phase: name, elapsed_ms: ms, at: new Date(ms).toISOString(), reason });
 const FAILOVER = { state: "RESOLVED", ended_at: new Date(30_000).toISOString(), new_primary: "b", rto_ms: 4000, rpo_bytes: 0, loss_excluded: true, phases: [phase("SUSPECTED", 0, "a is slow")] };
 
+test("a failover that waits for replay shows its progress until the reports stop", () => {
+  const wait = { waiting: true, reason: "b has 378 MB of WAL left to replay", reported_at: new Date(600_000).toISOString() };
+  const replaying = { state: "RUNNING", ended_at: null, phases: [{ phase: "FENCED" }], replay_wait: wait };
+  assert.match(nextAction(replaying, 630_000), /^None.*378 MB/);
+  assert.doesNotMatch(nextAction(replaying, 700_000), /378 MB/);
+  assert.doesNotMatch(nextAction({ ...replaying, replay_wait: { ...wait, waiting: false } }, 630_000), /378 MB/);
+});
+
 test("alternating reasons to wait share one row", () => {
   const rows = mergedPhases([phase("SUSPECTED", 0), ...["x", "y", "x", "y"].map((reason, at) => phase("BLOCKED", at + 1, reason)), phase("CONFIRMED", 9)]);
   assert.deepEqual(rows.map(({ elapsed_ms: ms, reasons }) => [ms, reasons]), [[0, ["SUSPECTED"]], [1, ["y", "x"]], [9, ["CONFIRMED"]]]);

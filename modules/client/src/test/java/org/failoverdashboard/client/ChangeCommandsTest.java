@@ -59,6 +59,19 @@ class ChangeCommandsTest extends ClientFixture {
   }
 
   @Test
+  void printsEachReplayReportOnce() {
+    String replaying = "200 {'id':'1','state':'RUNNING','progress':'b has 9 MB left'}";
+    respond(
+        "/operations/1",
+        replaying,
+        replaying,
+        replaying.replace("9 MB", "4 MB"),
+        "200 {'id':'1','state':'COMPLETED','progress':null}");
+    run(0, "switchover billing -y -r test");
+    assertThat(out).containsOnlyOnce("9 MB").contains("4 MB").doesNotContain("null");
+  }
+
+  @Test
   void promotesTheConfirmedNodeAndPrintsEachStepOnce() {
     typedInput = "new kernel\ny\n";
     run(0, "switchover billing");

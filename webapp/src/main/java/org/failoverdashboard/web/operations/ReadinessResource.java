@@ -163,7 +163,8 @@ public class ReadinessResource {
       readinessService.checkServers(cluster.id());
     }
     ScopedAssessment scoped = predictionService.assessByScope(cluster.id());
-    ClusterAssessment assessment = scoped.assessment();
+    ClusterAssessment assessment =
+        withReplayProgress(cluster, scoped.assessment(), incidentService.running());
     FailoverPrediction prediction = assessment.explanation();
     List<Incident> incidents =
         incidentService.recent(ExplainResource.MAX_INCIDENTS).stream()
@@ -181,6 +182,24 @@ public class ReadinessResource {
         incidents,
         walRemoval,
         readinessService.settings(cluster.id()).orElse(null));
+  }
+
+  /**
+   * Only the leader instance knows that its failover runs. The others would judge the detached
+   * standbys as if none did.
+   */
+  private ClusterAssessment withReplayProgress(
+      Cluster cluster, ClusterAssessment assessment, List<Incident> openIncidents) {
+    return openIncidents.stream()
+        .filter(it -> it.cluster().equals(cluster.name()))
+        .flatMap(it -> it.replayProgress(time.now()).stream())
+        .findFirst()
+        .map(progress ->
+            new FailoverVerdict(
+                FailoverVerdict.FailoverState.IN_PROGRESS,
+                "The promotion waits for replay: " + progress + "."))
+        .map(verdict -> new ClusterAssessment(verdict, assessment.readiness(), null))
+        .orElse(assessment);
   }
 
   private List<FailureCoverage> coverage(
@@ -204,13 +223,17 @@ public class ReadinessResource {
   @APIResponse(responseCode = "200", description = "The counts and one item per cluster")
   public FleetReadiness fleet() {
     Map<ClusterId, ClusterAssessment> assessments = predictionService.assessAll();
+    List<Incident> openIncidents = incidentService.running();
     return FleetReadiness.from(
         inventory.clusters().stream()
             .filter(cluster -> caller.visible().sees(cluster.name()))
             .map(cluster ->
                 ReadinessItem.from(
                     cluster,
-                    assessments.getOrDefault(cluster.id(), ClusterAssessment.PENDING),
+                    withReplayProgress(
+                        cluster,
+                        assessments.getOrDefault(cluster.id(), ClusterAssessment.PENDING),
+                        openIncidents),
                     null,
                     List.of(),
                     List.of(),

@@ -128,7 +128,11 @@ public final class IncidentAlerts {
                 isOpen(incident) && lostAt(incident).isPresent() && incident.rtoMs() == null,
             incident ->
                 "Primary %s has failed and the cluster does not accept writes"
-                    .formatted(incident.oldPrimary()))
+                        .formatted(incident.oldPrimary())
+                    + incident
+                        .replayProgress(facts.at())
+                        .map(it -> ". The failover is in progress: " + it)
+                        .orElse(""))
         .apply(facts)
         .filter(match ->
             !lostRegions.contains(match.region())

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
+import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.NodeView;
@@ -92,7 +93,7 @@ final class PrimaryAlerts {
                   + " may be starting, out of connections, or rejecting the monitoring user."
                   + " If no standby responds either, the failure cannot be confirmed and no"
                   + " automatic failover starts. Restore the primary or a standby.",
-              matchDiagnosis(it -> UNUSABLE_DIAGNOSES.contains(it.diagnosis()))),
+              PrimaryAlerts::matchUnconfirmedFailures),
           new AlertRule(
               TWO_PRIMARIES,
               CRITICAL,
@@ -161,6 +162,16 @@ final class PrimaryAlerts {
       Predicate<ClusterAlertFacts> condition) {
     return facts ->
         facts.clusters().stream().filter(condition).map(ClusterAlertFacts::diagnosisMatch);
+  }
+
+  /** Detached standbys may no longer confirm a failure, which primary-lost already reports. */
+  private static Stream<AlertMatch> matchUnconfirmedFailures(AlertFacts facts) {
+    Predicate<Incident> awaitsReplay =
+        it -> IncidentAlerts.lostAt(it).isPresent() && it.replayProgress(facts.at()).isPresent();
+    return matchDiagnosis(it ->
+            UNUSABLE_DIAGNOSES.contains(it.diagnosis())
+                && it.incidents().stream().noneMatch(awaitsReplay))
+        .apply(facts);
   }
 
   private static Optional<AlertMatch> matchSlowResponse(ClusterAlertFacts cluster) {

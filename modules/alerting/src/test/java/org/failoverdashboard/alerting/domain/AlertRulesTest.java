@@ -45,6 +45,7 @@ import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.failover.api.ScheduledSwitchover;
 import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
 import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.incidents.ReplayWait;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
@@ -119,6 +120,16 @@ class AlertRulesTest {
             Map.of(
                 "orders/primary-lost",
                 "Primary orders-1 has failed and the cluster does not accept writes")),
+        new Case(
+            "the failover waits for the replay of detached standbys",
+            facts(
+                withIncidents(
+                    cluster(
+                        "orders", Diagnosis.Kind.PRIMARY_SUSPECTED, DOWN, NodeState.DISCONNECTED),
+                    incidentAwaitingReplay())),
+            Map.of(
+                "orders/primary-lost",
+                "Primary orders-1 has failed and the cluster does not accept writes. The failover is in progress: orders-2 has 2 GB left")),
         new Case(
             "nobody may take over",
             facts(
@@ -404,6 +415,7 @@ class AlertRulesTest {
             new Operation.Approval(
                 Fleets.START_TIME.plusSeconds(600), 2048L, "2.0 kB may be lost", null, null, null),
             null,
+            null,
             null);
     AlertFacts facts =
         new AlertFacts(
@@ -507,6 +519,37 @@ class AlertRulesTest {
         .as("whoever is told of the primary's region hears of it")
         .extracting(AlertMatch::region)
         .containsOnly("a");
+  }
+
+  private static Incident incidentAwaitingReplay() {
+    Incident running = incident("orders", Incident.State.RUNNING, null, CONFIRMED);
+    ReplayWait wait =
+        new ReplayWait(
+            true, "orders-2", 1, null, "orders-2 has 2 GB left", Fleets.START_TIME, 1, 1_000);
+    return new Incident(
+        running.id(),
+        running.cluster(),
+        running.kind(),
+        running.state(),
+        running.startedAt(),
+        null,
+        running.oldPrimary(),
+        null,
+        null,
+        null,
+        running.phases(),
+        null,
+        null,
+        null,
+        null,
+        false,
+        false,
+        null,
+        null,
+        null,
+        null,
+        null,
+        wait);
   }
 
   private static Incident incidentActingAt(Instant actsAt) {

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.core.api.FailoverStep;
@@ -39,9 +40,7 @@ record Progress(
   static Progress ofOperation(JsonNode operation) {
     String operationId = text(operation, "id");
     String state = text(operation, "state");
-    return new Progress(
-        ApiClient.path("operations", operationId),
-        operationId,
+    Stream<String> steps =
         operation
             .path("steps")
             .valueStream()
@@ -50,7 +49,11 @@ record Progress(
             .map(step ->
                 text(step, "node")
                     + ": "
-                    + describe(step, "step", FailoverStep.values(), FailoverStep::description))
+                    + describe(step, "step", FailoverStep.values(), FailoverStep::description));
+    return new Progress(
+        ApiClient.path("operations", operationId),
+        operationId,
+        Stream.concat(steps, Stream.of(text(operation, "progress")).filter(it -> !it.isEmpty()))
             .toList(),
         "Status: "
             + label(operation, "state")

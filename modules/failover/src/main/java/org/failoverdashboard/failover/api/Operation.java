@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param approval null if none is required
  * @param expectedOutageMs the predicted write outage of a switchover; otherwise null
  * @param outageMs the measured write outage; null until it has ended
+ * @param progress the remaining WAL and time while it waits for replay; otherwise null
  */
 public record Operation(
     UUID id,
@@ -44,7 +45,8 @@ public record Operation(
     List<Step> steps,
     @Nullable Approval approval,
     @Nullable Long expectedOutageMs,
-    @Nullable Long outageMs) {
+    @Nullable Long outageMs,
+    @Nullable String progress) {
 
   public enum Kind {
     SWITCHOVER,

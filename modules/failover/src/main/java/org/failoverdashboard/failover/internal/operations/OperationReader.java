@@ -93,6 +93,16 @@ public final class OperationReader {
       where incident = ? and type in ('incident.ordered', 'incident.writable', 'incident.restored')
       """;
 
+  /** An incident can span several failovers, so the report must be of this term. */
+  private static final String PROGRESS_SQL =
+      """
+      select reason from (
+        select type, reason, payload from event
+        where incident = ? and type in ('failover.replay_awaited', 'incident.promoted', 'incident.blocked')
+        order by at desc limit 1) latest
+      where type = 'failover.replay_awaited' and (payload ->> 'term')::bigint = ?
+      """;
+
   private record Outage(@Nullable Long expectedMs, @Nullable Long measuredMs) {}
 
   private final AuditedDatabase database;
@@ -155,7 +165,8 @@ public final class OperationReader {
                 readOperation(
                     row,
                     loadSteps(connection, row.getObject("id", UUID.class)),
-                    loadOutage(connection, row.getObject("incident_id", UUID.class))),
+                    loadOutage(connection, row.getObject("incident_id", UUID.class)),
+                    loadProgress(connection, row)),
             parameters));
   }
 
@@ -184,7 +195,21 @@ public final class OperationReader {
             incident);
   }
 
-  private static Operation readOperation(ResultSet row, List<Operation.Step> steps, Outage outage)
+  private static @Nullable String loadProgress(Connection connection, ResultSet operation)
+      throws SQLException {
+    UUID incident = operation.getObject("incident_id", UUID.class);
+    if (incident == null || !Operation.State.RUNNING.name().equals(operation.getString("state"))) {
+      return null;
+    }
+    return Sql.list(
+            connection, PROGRESS_SQL, row -> row.getString(1), incident, operation.getLong("term"))
+        .stream()
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static Operation readOperation(
+      ResultSet row, List<Operation.Step> steps, Outage outage, @Nullable String progress)
       throws SQLException {
     return new Operation(
         row.getObject("id", UUID.class),
@@ -206,7 +231,8 @@ public final class OperationReader {
         steps,
         readApproval(row),
         outage.expectedMs(),
-        outage.measuredMs());
+        outage.measuredMs(),
+        progress);
   }
 
   private static Operation.@Nullable Approval readApproval(ResultSet row) throws SQLException {

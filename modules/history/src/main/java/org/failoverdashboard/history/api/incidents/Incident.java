@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  *     null
  * @param merged null unless this record is only evidence, which lists and statistics omit
  * @param degradation null unless this is a network fault, whose {@code cluster} is empty
+ * @param replayWait null unless the failover has waited for WAL replay
  */
 public record Incident(
     UUID id,
@@ -59,7 +60,8 @@ public record Incident(
     @Nullable Long clientOutageMs,
     @Nullable Long expectedOutageMs,
     @Nullable Merge merged,
-    @Nullable Degradation degradation) {
+    @Nullable Degradation degradation,
+    @Nullable ReplayWait replayWait) {
 
   /** Creates an incident that awaits neither protection nor a loss review. */
   public Incident(
@@ -96,6 +98,7 @@ public record Incident(
         region,
         false,
         false,
+        null,
         null,
         null,
         null,
@@ -195,6 +198,13 @@ public record Incident(
   /** When it first came to that phase; empty until then. */
   public Optional<Instant> reached(IncidentPhase phase) {
     return phases.stream().filter(it -> it.phase() == phase).map(Phase::at).findFirst();
+  }
+
+  /** Returns the remaining WAL and time, while the failover waits for replay. */
+  public Optional<String> replayProgress(Instant now) {
+    return Optional.ofNullable(replayWait)
+        .filter(it -> it.continuesAt(now))
+        .map(ReplayWait::reason);
   }
 
   /** Returns whether the incident is running, or awaits protection or a loss review. */

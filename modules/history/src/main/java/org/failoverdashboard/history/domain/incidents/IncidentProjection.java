@@ -20,6 +20,7 @@ import org.failoverdashboard.history.api.incidents.Incident.Kind;
 import org.failoverdashboard.history.api.incidents.Incident.LossReview;
 import org.failoverdashboard.history.api.incidents.Incident.Phase;
 import org.failoverdashboard.history.api.incidents.Incident.State;
+import org.failoverdashboard.history.api.incidents.ReplayWait;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the state of an incident from its events. */
@@ -64,12 +65,13 @@ public final class IncidentProjection {
     return TYPE_PREFIX + phase.name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns whether the event changes an incident's phase, assignee or closure. */
+  /** Returns whether the event changes an incident's phase, progress, assignee or closure. */
   public static boolean affectsIncident(DomainEvent event) {
     return toStep(event).isPresent()
         || (event.incident() != null
             && (event.type().equals(ASSIGNED_TYPE)
                 || ClosureEvents.includes(event)
+                || event.type().equals(ReplayEvents.TYPE)
                 || event.type().equals(MergeEvents.TYPE)
                 || event.type().equals(ClientOutage.EVENT_TYPE)));
   }
@@ -133,6 +135,11 @@ public final class IncidentProjection {
       state = State.CLOSED;
       endedAt = merge.at();
     }
+    ReplayWait replayWait = ReplayEvents.replayWait(events, endedAt != null).orElse(null);
+    if (replayWait != null && replayWait.waiting()) {
+      // A failover that continues after it was blocked does not repeat its earlier phases.
+      state = State.RUNNING;
+    }
     Kind kind = incidentKind(startStep, lastStep(steps, IncidentPhase.CONFIRMED).isPresent());
     Optional<String> replacement = ClosureEvents.replacement(events);
     Optional<LossReview> review = ClosureEvents.lossReview(events);
@@ -169,7 +176,8 @@ public final class IncidentProjection {
             .map(step -> step.numberField("expected_outage_ms"))
             .orElse(null),
         merge,
-        DegradationEvents.degradation(firstEvent).orElse(null));
+        DegradationEvents.degradation(firstEvent).orElse(null),
+        replayWait);
   }
 
   /**

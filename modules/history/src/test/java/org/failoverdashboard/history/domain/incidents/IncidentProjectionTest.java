@@ -2,6 +2,7 @@ package org.failoverdashboard.history.domain.incidents;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incident.Phase;
 import org.failoverdashboard.history.api.incidents.Incident.State;
+import org.failoverdashboard.history.api.incidents.ReplayWait;
 import org.junit.jupiter.api.Test;
 
 class IncidentProjectionTest {
@@ -63,6 +65,52 @@ class IncidentProjectionTest {
     addPhase(IncidentPhase.WRITABLE, 24_000, Map.of("node", "a"));
 
     assertThat(incident().rtoMs()).isEqualTo(16_000);
+  }
+
+  @Test
+  void replayWaitShowsItsLatestReportAndEndsWithThePromotion() {
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "a"));
+    addReplayReport(1, Map.of("node", "b", "remaining_bytes", 900));
+    Instant at =
+        addReplayReport(6, Map.of("node", "c", "remaining_bytes", 400, "remaining_ms", 4_000));
+    addPhase(IncidentPhase.FENCED, 7_000, Map.of());
+
+    assertThat(incident().replayProgress(at.plusSeconds(30))).contains("report 6");
+    assertThat(incident().replayProgress(at.plusSeconds(90))).isEmpty();
+
+    addPhase(IncidentPhase.PROMOTED, 10_000, Map.of("node", "b"));
+
+    assertThat(incident().replayWait())
+        .isEqualTo(new ReplayWait(false, "c", 400, 4_000L, "report 6", at, 900, 10_000));
+  }
+
+  @Test
+  void blockedIncidentRunsAgainWhileItsFailoverWaitsForReplay() {
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "a"));
+    addPhase(IncidentPhase.BLOCKED, 10, Map.of());
+    addReplayReport(60, Map.of("node", "b", "remaining_bytes", 900));
+
+    assertThat(IncidentProjection.affectsIncident(history.getLast())).isTrue();
+    assertThat(incident().state()).isEqualTo(State.RUNNING);
+
+    addPhase(IncidentPhase.BLOCKED, 70_000, Map.of());
+
+    assertThat(incident().state()).isEqualTo(State.BLOCKED);
+  }
+
+  private Instant addReplayReport(int second, Map<String, Object> payload) {
+    Instant at = TestEvents.START_TIME.plusSeconds(second);
+    history.add(
+        new DomainEvent(
+            events.nextId(),
+            "cluster:orders",
+            ReplayEvents.TYPE,
+            at,
+            history.getFirst().actor(),
+            id,
+            "report " + second,
+            payload));
+    return at;
   }
 
   private DomainEvent takenEvent(String name) {
