@@ -181,6 +181,7 @@ public class ExplainResource {
         prediction.decision().rankingReason(prediction.cluster().policy()),
         prediction.actsIn() == null ? null : prediction.actsIn().toMillis(),
         prediction.writesWait(),
-        OutageEstimate.of(cluster, prediction.failsOver(), similarIncidents));
+        OutageEstimate.of(cluster, prediction.failsOver(), similarIncidents)
+            .plusReplayOf(prediction.replayBacklogs()));
   }
 }

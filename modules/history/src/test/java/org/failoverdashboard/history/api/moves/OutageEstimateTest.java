@@ -2,10 +2,13 @@ package org.failoverdashboard.history.api.moves;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.monitoring.api.views.ReplayBacklog;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +47,18 @@ class OutageEstimateTest {
 
     assertThat(estimate.durationMs()).isNull();
     assertThat(estimate.reason()).contains("without an operator");
+  }
+
+  @Test
+  void addsTheLongestReplayOrBecomesUnknown() {
+    OutageEstimate usual = OutageEstimate.of("orders", true, List.of(incident("orders", 100L)));
+    NodeId node = new NodeId(new UUID(0, 1));
+    ReplayBacklog slow = new ReplayBacklog(node, 1, Duration.ofSeconds(9));
+    ReplayBacklog fast = new ReplayBacklog(node, 1, Duration.ofSeconds(3));
+
+    assertThat(usual.plusReplayOf(List.of(fast, slow)).durationMs()).isEqualTo(9_100);
+    assertThat(usual.plusReplayOf(List.of(fast, new ReplayBacklog(node, 1, null))).durationMs())
+        .isNull();
   }
 
   private static Incident incident(String cluster, @Nullable Long rtoMs) {
