@@ -1,12 +1,12 @@
 package org.failoverdashboard.faults;
 
-import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
+import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.views.NodeState;

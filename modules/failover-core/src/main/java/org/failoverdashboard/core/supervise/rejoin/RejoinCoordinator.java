@@ -1,6 +1,5 @@
 package org.failoverdashboard.core.supervise.rejoin;
 
-import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import java.time.Duration;
@@ -28,6 +27,7 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
@@ -326,16 +326,22 @@ public final class RejoinCoordinator {
     RejoinSchedule schedule = schedules.get(node.node().id());
     return node.failure().filter(it -> it.kind().meaning() != FailureKind.Meaning.ALIVE).isPresent()
         && node.lastKnown().map(ServerState::inRecovery).orElse(true)
-        && (cluster.rejoinFailure(node.node()).isPresent() || (schedule != null && schedule.hasFailed()));
+        && (cluster.rejoinFailure(node.node()).isPresent()
+            || (schedule != null && schedule.hasFailed()));
   }
 
-  private void retryStandby(ClusterObservations cluster, NodeObservations standby, RejoinQueue queue) throws FailoverLogException {
-    if (mayModify(cluster, standby) && cluster.primary().filter(NodeObservations::acceptsWrites).isPresent()) {
+  private void retryStandby(
+      ClusterObservations cluster, NodeObservations standby, RejoinQueue queue)
+      throws FailoverLogException {
+    if (mayModify(cluster, standby)
+        && cluster.primary().filter(NodeObservations::acceptsWrites).isPresent()) {
       rejoinStandby(cluster, standby, "", queue);
     }
   }
 
-  private void rejoinStandby(ClusterObservations observations, NodeObservations standby, String reason, RejoinQueue queue) throws FailoverLogException {
+  private void rejoinStandby(
+      ClusterObservations observations, NodeObservations standby, String reason, RejoinQueue queue)
+      throws FailoverLogException {
     Cluster cluster = observations.cluster();
     NodeObservations primary = observations.primary().orElseThrow();
     if (!isAdmitted(cluster, standby, queue) || !isRejoinDue(standby, primary)) {
@@ -345,7 +351,9 @@ public final class RejoinCoordinator {
       failoverRepository.intendFollow(cluster, standby.node(), leadership.token());
       String name = StandbyNameResolver.of(standby, observations);
       boolean mustSave = standby.lastKnown().isEmpty();
-      startRejoin(new Stranded(cluster, standby.node(), primary.node(), name, null, reason, false, mustSave, false));
+      startRejoin(
+          new Stranded(
+              cluster, standby.node(), primary.node(), name, null, reason, false, mustSave, false));
     } catch (FailoverLogException logFailure) {
       if (logFailure.kind() == FailoverLogException.Kind.UNAVAILABLE) {
         throw logFailure;
