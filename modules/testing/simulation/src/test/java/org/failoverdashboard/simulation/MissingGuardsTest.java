@@ -77,6 +77,39 @@ final class MissingGuardsTest {
         .isEqualTo("durable");
   }
 
+  @Test
+  void promotesStandbyPastForkWithoutTimelineProof() {
+    assertThat(
+            violatedInvariant(
+                TimelineScenariosTest.twoRegions(0),
+                1,
+                DisabledSafeguard.TIMELINE_PROOF_SKIPPED,
+                TimelineScenariosTest::losePrimaryWithStandbyPastFork))
+        .isEqualTo("durable");
+  }
+
+  @Test
+  void reportsFalseLosslessVerdictWithoutTimelineProof() {
+    assertThat(
+            violatedInvariant(
+                TimelineScenariosTest.twoRegions(1 << 20),
+                1,
+                DisabledSafeguard.TIMELINE_PROOF_SKIPPED,
+                TimelineScenariosTest::losePrimaryWithStandbyPastFork))
+        .isEqualTo("lossless");
+  }
+
+  @Test
+  void promotesStandbyWithPartialSegmentWithoutTimelineProof() {
+    assertThat(
+            violatedInvariant(
+                SYNCHRONOUS,
+                1,
+                DisabledSafeguard.TIMELINE_PROOF_SKIPPED,
+                TimelineScenariosTest::losePrimaryDuringFirstSegment))
+        .isEqualTo("whole-segment");
+  }
+
   /** The primary wakes while a standby is promoted, and the other still confirms its commits. */
   @Test
   void formerPrimaryKeepsAcknowledgingCommitsUnlessStandbysAreDetached() {

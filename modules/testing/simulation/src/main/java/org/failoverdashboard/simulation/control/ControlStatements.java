@@ -18,6 +18,7 @@ import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverProgress;
+import org.failoverdashboard.core.plan.PromotionAssessment;
 import org.failoverdashboard.core.supervise.operations.PendingOperation;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -106,12 +107,18 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
       ControlTables tables,
       FailoverClaim claim,
       Map<FailoverStep, List<Node>> steps,
+      @Nullable PromotionAssessment assessment,
       String holder) {
     FailoverRow row = findRunningFailover(tables, claim, holder).orElse(null);
     if (row == null) {
       return false;
     }
     steps.forEach((step, nodes) -> nodes.forEach(node -> row.recordIntent(step, node.id(), null)));
+    if (assessment != null) {
+      steps
+          .getOrDefault(FailoverStep.PROMOTE, List.of())
+          .forEach(node -> row.storeAssessment(node.id(), assessment));
+    }
     return true;
   }
 
@@ -139,6 +146,9 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
     failover.markPublished(lossless);
     tables.change(now.withTerm(now.term(), primary.id()));
     books.published(tables.cluster(now.id()), primary.id(), "published by " + holder);
+    if (lossless) {
+      books.reportedLossless(now);
+    }
     return true;
   }
 
@@ -442,6 +452,9 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
 
     /** Another node is named the primary. */
     void published(Cluster cluster, NodeId primary, String reason);
+
+    /** The failover of the current term is recorded as lossless. */
+    void reportedLossless(Cluster cluster);
 
     void ended(Cluster cluster, long term, String endState);
   }

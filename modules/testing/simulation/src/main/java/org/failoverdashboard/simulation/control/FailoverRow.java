@@ -9,6 +9,7 @@ import java.util.UUID;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.plan.FailoverProgress;
+import org.failoverdashboard.core.plan.PromotionAssessment;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ final class FailoverRow {
   final long term;
   final @Nullable NodeId target;
   private final Map<Taken, Intent> intents = new LinkedHashMap<>();
+  private final Map<NodeId, PromotionAssessment> assessments = new LinkedHashMap<>();
   private String state = "RUNNING";
   private long intentCount;
   private long endedAt;
@@ -82,6 +84,10 @@ final class FailoverRow {
         (before, now) -> new Intent(before.upstream(), sequence));
   }
 
+  void storeAssessment(NodeId node, PromotionAssessment assessment) {
+    assessments.put(node, assessment);
+  }
+
   boolean hasIntent(FailoverStep step, NodeId node) {
     return intents.containsKey(new Taken(step, node));
   }
@@ -103,14 +109,22 @@ final class FailoverRow {
         latestSequence = intent.order();
       }
     }
-    long promotionSequence = latestSequence;
     boolean heldBack =
-        promotingNode != null
-            && intents.entrySet().stream()
-                .anyMatch(entry ->
-                    entry.getKey().step() == FailoverStep.RESTORE
-                        && entry.getValue().order() > promotionSequence);
-    return new FailoverProgress(promotingNode, fencing, upstreams, heldBack);
+        promotingNode != null && hasIntentAfter(latestSequence, FailoverStep.RESTORE);
+    PromotionAssessment assessment =
+        assessments.getOrDefault(promotingNode, PromotionAssessment.UNKNOWN);
+    // After a rollback step, the former primary may acknowledge commits again.
+    if (hasIntentAfter(
+        latestSequence, FailoverStep.RESTORE, FailoverStep.LIFT, FailoverStep.RELEASE)) {
+      assessment = assessment.withUnknownLoss();
+    }
+    return new FailoverProgress(promotingNode, fencing, upstreams, heldBack, assessment);
+  }
+
+  private boolean hasIntentAfter(long sequence, FailoverStep... steps) {
+    return intents.entrySet().stream()
+        .anyMatch(entry ->
+            List.of(steps).contains(entry.getKey().step()) && entry.getValue().order() > sequence);
   }
 
   void markPublished(boolean withoutLoss) {

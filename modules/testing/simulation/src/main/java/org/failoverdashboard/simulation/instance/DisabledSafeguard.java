@@ -3,9 +3,13 @@ package org.failoverdashboard.simulation.instance;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.domain.MassFailureDetector;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.TimelineProof;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
@@ -48,7 +52,9 @@ public enum DisabledSafeguard {
   /** A fence is a default that whoever insists does not heed. */
   FENCE_FOR_THE_OBEDIENT,
   /** Every later timeline is said to go on from all that there was. */
-  HISTORIES_INVENTED;
+  HISTORIES_INVENTED,
+  /** A standby is assumed to replay the timeline that it has requested. */
+  TIMELINE_PROOF_SKIPPED;
 
   private final Set<Kind> kindsTreatedAsDead;
   private final UnaryOperator<Cluster> clusterTransform;
@@ -73,6 +79,26 @@ public enum DisabledSafeguard {
   /** The history of a timeline as the observer reads it. */
   String applyTo(String history) {
     return this == HISTORIES_INVENTED ? history.replaceAll("\\t\\S+\\t", "\tFFFF/0\t") : history;
+  }
+
+  StandbyPosition applyTo(StandbyPosition position) {
+    return switch (this) {
+      case POSITIONS_INVENTED -> position.at(new Lsn(Long.MAX_VALUE));
+      case TIMELINE_PROOF_SKIPPED -> position.withHistory(TimelineProof.Status.REPLAYED);
+      default -> position;
+    };
+  }
+
+  ClusterObservations applyTo(ClusterObservations observations) {
+    ClusterObservations result = observations;
+    if (this == TIMELINE_PROOF_SKIPPED) {
+      for (Node node : observations.cluster().nodes()) {
+        result =
+            result.withTimelineProof(
+                node.id(), new TimelineProof(TimelineProof.Status.REPLAYED, 1, Lsn.ZERO));
+      }
+    }
+    return result;
   }
 
   /** The inventory as the observer reads it. */

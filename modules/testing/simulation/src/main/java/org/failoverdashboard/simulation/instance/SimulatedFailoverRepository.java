@@ -22,6 +22,7 @@ import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLog;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverProgress;
+import org.failoverdashboard.core.plan.PromotionAssessment;
 import org.failoverdashboard.core.supervise.FailoverRepository;
 import org.failoverdashboard.core.supervise.fleet.Voters;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
@@ -163,8 +164,19 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   @Override
   public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
       throws FailoverLogException {
+    recordPromotionIntent(claim, steps, null);
+  }
+
+  @Override
+  public void recordPromotionIntent(
+      FailoverClaim claim,
+      Map<FailoverStep, List<Node>> steps,
+      @Nullable PromotionAssessment assessment)
+      throws FailoverLogException {
     if (disabledSafeguard != DisabledSafeguard.INTENT_SKIPPED) {
-      update(tables -> sql.intend(tables, claim, steps, leaseHolder), FailoverLog.WRITE_TIMEOUT);
+      update(
+          tables -> sql.intend(tables, claim, steps, assessment, leaseHolder),
+          FailoverLog.WRITE_TIMEOUT);
     }
   }
 

@@ -244,12 +244,7 @@ public final class SimulatedInstance {
   private SimulatedNodeOperations nodeOperations(ClusterId cluster) {
     ObservedNodeState observedState = new ObservedNodeState(monitoringService, cluster);
     return new SimulatedNodeOperations(
-        process,
-        connections,
-        observedState::isDown,
-        observedState::timeline,
-        environment.effects(),
-        environment.sabotage());
+        process, connections, observedState, environment.effects(), environment.sabotage());
   }
 
   private void onObserved(ClusterObserved observed) {

@@ -31,7 +31,6 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.simulation.kernel.Promise;
 import org.failoverdashboard.simulation.kernel.SimulatedProcess;
-import org.failoverdashboard.simulation.postgres.SimulatedServer;
 
 /** Holds the cluster monitors of one simulated instance. */
 final class SimulatedMonitoringService implements MonitoringService, MonitoringListener {
@@ -65,7 +64,9 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
       throws NodeException, InterruptedException {
     String historyText =
         connections.withSession(
-            node, QUERY_TIMEOUT, session -> session.call(QUERY_TIMEOUT, SimulatedServer::history));
+            node,
+            QUERY_TIMEOUT,
+            session -> session.call(QUERY_TIMEOUT, server -> server.history(timeline)));
     return TimelineHistory.parse(timeline, disabledSafeguard.applyTo(historyText));
   }
 
@@ -124,7 +125,8 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
 
   private ClusterObserved applyDisabledSafeguard(ClusterObserved observed) {
     return new ClusterObserved(
-        observed.observations(), disabledSafeguard.applyTo(observed.diagnosis()));
+        disabledSafeguard.applyTo(observed.observations()),
+        disabledSafeguard.applyTo(observed.diagnosis()));
   }
 
   ClusterObservations observations(ClusterId cluster) {

@@ -2,19 +2,23 @@ package org.failoverdashboard.simulation.instance;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.domain.ReplayRules;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
+import org.failoverdashboard.core.plan.PromotionTimeoutException;
+import org.failoverdashboard.core.plan.ReplayPendingException;
+import org.failoverdashboard.core.supervise.ObservedNodeState;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.kernel.SimulatedProcess;
+import org.failoverdashboard.simulation.postgres.RecoveryReading;
 import org.failoverdashboard.simulation.postgres.ServerSession;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;
@@ -28,14 +32,16 @@ import org.failoverdashboard.simulation.postgres.SynchronousNames;
 record SimulatedNodeOperations(
     SimulatedProcess process,
     Connections connections,
-    Predicate<Node> isNodeDown,
-    ToIntFunction<Node> observedTimeline,
+    ObservedNodeState observedState,
     InstanceEnvironment.Effects effects,
     DisabledSafeguard disabledSafeguard)
     implements NodeOperations {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(3);
   private static final Duration RELOAD_INTERVAL = Duration.ofMillis(20);
+  private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration PAUSED_TIMEOUT = Duration.ofMillis(500);
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(3);
 
   /** A server's name is all that a connection string holds here. */
   private static final String HOST_PREFIX = "host=";
@@ -54,39 +60,65 @@ record SimulatedNodeOperations(
   public StandbyPosition detach(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
     if (disabledSafeguard == DisabledSafeguard.CUT_SKIPPED) {
-      Cut cut = query(standby, SimulatedNodeOperations::readDetachState);
-      return new StandbyPosition(standby, cut.position(), cut.timeline(), cut.paused());
+      RecoveryReading reading = readStandby(standby);
+      return new StandbyPosition(
+          standby, reading.walEnd(), reading.fileTimeline(), reading.paused());
     }
     query(standby, server -> setUpstream(FailoverStep.CUT, server, ""));
     long startNanos = process.time().nanoTime();
-    while (process.time().nanoTime() - startNanos < timeout.toNanos()) {
-      Cut cut = query(standby, SimulatedNodeOperations::readDetachState);
-      if (!cut.inRecovery()) {
-        throw new NodeOperationException(false, standby.name() + " is not a standby any more");
-      }
-      if (!cut.receiving()) {
-        int timeline = Math.max(cut.timeline(), observedTimeline.applyAsInt(standby));
-        Lsn position =
-            disabledSafeguard == DisabledSafeguard.POSITIONS_INVENTED
-                ? new Lsn(Long.MAX_VALUE)
-                : cut.position();
-        return new StandbyPosition(standby, position, timeline, cut.paused());
-      }
-      process.time().sleep(POLL_INTERVAL);
+    RecoveryReading reading;
+    do {
+      reading = readStandby(standby);
+    } while ((reading.receiver() != null
+            || toPosition(standby, reading).extent() == StandbyPosition.Extent.REPLAYING)
+        && awaitNextPoll(startNanos, reading.paused() ? PAUSED_TIMEOUT : timeout));
+    if (reading.receiver() != null && reading.streamTimeline() == 0) {
+      throw new NodeOperationException(false, standby.name() + " still receives WAL");
     }
-    throw new NodeOperationException(false, standby.name() + " still receives WAL");
+    return toPosition(standby, reading);
   }
 
-  private record Cut(
-      boolean inRecovery, boolean receiving, Lsn position, int timeline, boolean paused) {}
+  private RecoveryReading readStandby(Node standby) throws NodeOperationException {
+    RecoveryReading reading = query(standby, RecoveryReading::of);
+    if (!reading.inRecovery()) {
+      throw new NodeOperationException(false, standby.name() + " is not a standby any more");
+    }
+    return reading;
+  }
 
-  private static Cut readDetachState(SimulatedServer server) {
-    return new Cut(
-        server.standby(),
-        server.receiver().running(),
-        server.position(),
-        server.timeline(),
-        server.replayPaused());
+  private StandbyPosition toPosition(Node standby, RecoveryReading reading) {
+    return disabledSafeguard.applyTo(StandbyPositions.of(standby, reading, observedState));
+  }
+
+  /** Returns false after the timeout. As in production, the pause grows with the wait. */
+  private boolean awaitNextPoll(long startNanos, Duration timeout) throws InterruptedException {
+    if (hasWaited(startNanos, timeout)) {
+      return false;
+    }
+    long pauseNanos =
+        Math.clamp(
+            (process.time().nanoTime() - startNanos) / 20,
+            POLL_INTERVAL.toNanos(),
+            MAX_POLL_INTERVAL.toNanos());
+    process.time().sleep(Duration.ofNanos(pauseNanos));
+    return true;
+  }
+
+  private boolean hasWaited(long startNanos, Duration duration) {
+    return process.time().nanoTime() - startNanos >= duration.toNanos();
+  }
+
+  @Override
+  public StandbyPosition awaitReplay(StandbyPosition before, boolean endConflicts, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    long startNanos = process.time().nanoTime();
+    StandbyPosition position;
+    do {
+      position = toPosition(before.node(), readStandby(before.node()));
+    } while ((position.extent() == StandbyPosition.Extent.REPLAYING
+            || !ReplayRules.isReady(position))
+        && awaitNextPoll(startNanos, timeout));
+    return position;
   }
 
   @Override
@@ -97,27 +129,44 @@ record SimulatedNodeOperations(
   @Override
   public Promoted promote(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    boolean promotionAllowed = query(standby, this::promoteUnlessFollowing);
-    if (!promotionAllowed) {
-      throw new NodeOperationException(
-          false, standby.name() + " has an upstream again: not promoted");
-    }
-    long startNanos = process.time().nanoTime();
-    while (process.time().nanoTime() - startNanos < timeout.toNanos()) {
-      Promoted promoted = query(standby, SimulatedNodeOperations::completePromotion);
-      if (promoted.timeline() > 0) {
-        return promoted;
-      }
-      process.time().sleep(POLL_INTERVAL);
-    }
-    throw new NodeOperationException(false, standby.name() + " is still in recovery");
+    return promote(standby, Lsn.ZERO, timeout);
   }
 
-  private boolean promoteUnlessFollowing(SimulatedServer server) {
+  @Override
+  public Promoted promote(Node standby, Lsn requiredPosition, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    boolean sent = query(standby, server -> requestPromotion(server, requiredPosition));
+    long startNanos = process.time().nanoTime();
+    RecoveryReading reading = query(standby, SimulatedNodeOperations::readPromotion);
+    Lsn start = reading.replayed();
+    while (reading.inRecovery()) {
+      if ((!sent && reading.walEnd().compareTo(requiredPosition) >= 0)
+          || (hasWaited(startNanos, PROGRESS_INTERVAL)
+              && reading.replayed().compareTo(start) > 0)) {
+        throw new ReplayPendingException(
+            standby, reading.walEnd().max(requiredPosition).bytesAheadOf(reading.replayed()));
+      }
+      if (!awaitNextPoll(startNanos, timeout)) {
+        throw new PromotionTimeoutException(
+            standby.name() + (sent ? " is still in recovery" : " has lost WAL: not promoted"));
+      }
+      reading = query(standby, SimulatedNodeOperations::readPromotion);
+    }
+    return new Promoted(reading.fileTimeline(), reading.walEnd());
+  }
+
+  /** Returns false if the standby shows too little WAL. */
+  private boolean requestPromotion(SimulatedServer server, Lsn requiredPosition)
+      throws NodeException {
     boolean detached =
         server.settings().upstream().isEmpty()
             || disabledSafeguard == DisabledSafeguard.CUT_SKIPPED;
     if (server.standby() && !detached) {
+      throw new NodeException(FailureKind.ERROR, "it has an upstream again: not promoted");
+    }
+    if (server.standby()
+        && RecoveryReading.of(server).walEnd().compareTo(requiredPosition) < 0
+        && disabledSafeguard != DisabledSafeguard.POSITIONS_INVENTED) {
       return false;
     }
     effects.taken(FailoverStep.PROMOTE, server);
@@ -125,12 +174,11 @@ record SimulatedNodeOperations(
     return true;
   }
 
-  private static Promoted completePromotion(SimulatedServer server) {
-    if (server.standby()) {
-      return new Promoted(0, Lsn.ZERO);
+  private static RecoveryReading readPromotion(SimulatedServer server) {
+    if (!server.standby()) {
+      server.settings().lower();
     }
-    server.settings().lower();
-    return new Promoted(server.timeline(), server.position());
+    return RecoveryReading.of(server);
   }
 
   @Override
@@ -158,20 +206,27 @@ record SimulatedNodeOperations(
     }
     query(standby, server -> setUpstream(FailoverStep.REPOINT, server, primary.name()));
     long startNanos = process.time().nanoTime();
-    while (process.time().nanoTime() - startNanos < timeout.toNanos()) {
+    Lsn replayed = null;
+    while (!hasWaited(startNanos, timeout)) {
       if (query(standby, server -> isStreaming(server, after))) {
         return;
       }
-      if (!query(standby, SimulatedServer::standby)) {
-        throw new NodeOperationException(false, standby.name() + " is not a standby any more");
+      RecoveryReading reading = readStandby(standby);
+      if (hasWaited(startNanos, PROGRESS_INTERVAL)
+          && replayed != null
+          && reading.replayed().compareTo(replayed) > 0
+          && (reading.receiver() == null || hasWaited(startNanos, timeout.dividedBy(2)))) {
+        throw new ReplayPendingException(
+            standby, reading.walEnd().bytesAheadOf(reading.replayed()));
       }
+      replayed = reading.replayed();
       process.time().sleep(RELOAD_INTERVAL);
     }
     throw new NodeOperationException(false, standby.name() + " does not stream");
   }
 
   private static boolean isStreaming(SimulatedServer server, int after) {
-    boolean streaming = server.receiver().streaming() && server.timeline() > after;
+    boolean streaming = RecoveryReading.of(server).streamTimeline() > after;
     if (!streaming) {
       server.receiver().reloaded();
     }
@@ -223,28 +278,27 @@ record SimulatedNodeOperations(
         });
   }
 
-  /** No receiver of any world outlives its cut. */
   @Override
-  public int endSenders(Node primary, Collection<String> receivers) {
-    throw new UnsupportedOperationException("a cut standby receives nothing in a world");
+  public int endSenders(Node primary, Collection<String> receivers) throws NodeOperationException {
+    return query(primary, server -> server.senders().terminate(receivers));
   }
 
   @Override
   public Lsn catchUp(Node standby, Lsn position, Duration timeout)
       throws NodeOperationException, InterruptedException {
     long startNanos = process.time().nanoTime();
-    Lsn standbyPosition = query(standby, SimulatedServer::position);
-    while (standbyPosition.compareTo(position) < 0
-        && process.time().nanoTime() - startNanos < timeout.toNanos()) {
-      process.time().sleep(POLL_INTERVAL);
-      standbyPosition = query(standby, SimulatedServer::position);
-    }
-    return standbyPosition;
+    Lsn received;
+    do {
+      received =
+          Objects.requireNonNullElse(query(standby, RecoveryReading::of).received(), Lsn.ZERO);
+    } while (received.compareTo(position) < 0 && awaitNextPoll(startNanos, timeout));
+    return received;
   }
 
   @Override
   public WalStatus walStatus(Node node) throws NodeOperationException {
-    return new WalStatus(query(node, SimulatedServer::position));
+    RecoveryReading reading = query(node, RecoveryReading::of);
+    return new WalStatus(reading.walEnd(), reading.replayed(), 1 << 20, false);
   }
 
   @Override
@@ -350,7 +404,7 @@ record SimulatedNodeOperations(
       return connections.withSession(node, timeout, work);
     } catch (NodeException failure) {
       throw new NodeOperationException(
-          isNodeDown.test(node), node.name() + ": " + failure.detail());
+          observedState.isDown(node), node.name() + ": " + failure.detail());
     }
   }
 }

@@ -4,10 +4,17 @@ import java.util.function.Consumer;
 
 /** A simulated replication connection, valid until either server restarts. */
 final class ReplicationConnection {
+  /**
+   * A standby's request for a stream.
+   *
+   * @param generation the standby's generation
+   */
+  record Request(int generation, int attemptId, int timeline, int startRow) {}
+
   private final SimulatedServer from;
   private final int senderGeneration;
   private final SimulatedServer to;
-  private final int receiverGeneration;
+  private final Request request;
   private int sentRows;
   private int flushedRows;
   private boolean open;
@@ -19,17 +26,13 @@ final class ReplicationConnection {
 
   private long roundTripNanos = -1;
 
-  /**
-   * @param initialRows how many rows the standby holds already
-   */
-  ReplicationConnection(
-      SimulatedServer from, SimulatedServer to, int receiverGeneration, int initialRows, long now) {
+  ReplicationConnection(SimulatedServer from, SimulatedServer to, Request request, long now) {
     this.from = from;
     this.senderGeneration = from.generation();
     this.to = to;
-    this.receiverGeneration = receiverGeneration;
-    this.sentRows = initialRows;
-    this.flushedRows = initialRows;
+    this.request = request;
+    this.sentRows = request.startRow();
+    this.flushedRows = request.startRow();
     this.lastReplyNanos = now;
   }
 
@@ -50,11 +53,11 @@ final class ReplicationConnection {
   }
 
   void sendToReceiver(Consumer<SimulatedWalReceiver> message) {
-    from.sendTo(to, receiverGeneration, () -> message.accept(to.receiver()));
+    from.sendTo(to, request.generation(), () -> message.accept(to.receiver()));
   }
 
-  int receiverGeneration() {
-    return receiverGeneration;
+  Request request() {
+    return request;
   }
 
   int sentRows() {

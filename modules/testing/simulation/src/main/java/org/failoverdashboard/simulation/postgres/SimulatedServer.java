@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.domain.NodeException;
@@ -35,6 +37,7 @@ public final class SimulatedServer {
   private final WalSenders senders;
   private final SimulatedWalReceiver receiver;
   private final PendingCommits commits;
+  private final StartupProcess startup;
   private final AlteredSettings settings = new AlteredSettings();
   private int settingSessionCounter;
   private final Set<ServerSession> sessions = new LinkedHashSet<>();
@@ -48,7 +51,7 @@ public final class SimulatedServer {
   private boolean diskFull;
   private boolean standby;
   private boolean promoting;
-  private boolean replayPaused;
+  private @Nullable WalArchive archive;
   private long availableSince;
   private @Nullable FailureKind rejectionKind;
 
@@ -68,6 +71,7 @@ public final class SimulatedServer {
     this.serverEventListener = serverEventListener;
     this.senders = new WalSenders(this, scheduler, network);
     this.receiver = new SimulatedWalReceiver(this, scheduler, network);
+    this.startup = new StartupProcess(this, scheduler);
     this.commits = new PendingCommits(this, serverEventListener);
   }
 
@@ -91,8 +95,22 @@ public final class SimulatedServer {
     return standby;
   }
 
-  public boolean replayPaused() {
-    return replayPaused;
+  public StartupProcess startup() {
+    return startup;
+  }
+
+  @Nullable WalArchive archive() {
+    return archive;
+  }
+
+  /** Sets {@code archive_command} and {@code restore_command}. */
+  public void useArchive(WalArchive sharedArchive) {
+    archive = sharedArchive;
+  }
+
+  /** Whether a partly received segment of a new timeline hides some of its WAL. */
+  public boolean hasPartialSegment() {
+    return wal.hasHiddenRows();
   }
 
   public long startedAt() {
@@ -125,12 +143,17 @@ public final class SimulatedServer {
   }
 
   public int timeline() {
-    return wal.timeline();
+    return wal.timeline().id();
   }
 
-  /** The file of its timeline's history. */
-  public String history() {
-    return wal.history();
+  /** Reads a history file. A standby also has that of a timeline which it has only requested. */
+  public String history(int timelineId) throws NodeException {
+    return Stream.of(wal.timeline(), startup.newestKnownTimeline())
+        .flatMap(newest -> Stream.iterate(newest, Objects::nonNull, Timeline::parent))
+        .filter(timeline -> timeline.id() == timelineId)
+        .findFirst()
+        .orElseThrow(() -> new NodeException(FailureKind.ERROR, "no such history file"))
+        .historyFile();
   }
 
   public Lsn position() {
@@ -238,8 +261,22 @@ public final class SimulatedServer {
     exit(NodeException.Exit.CRASH);
   }
 
+  /** Completes and archives the current segment of a primary that has an archive. */
+  public void switchWal() {
+    if (archive != null
+        && works()
+        && !standby
+        && !diskStalled
+        && wal.size() > Wal.segmentStart(wal.size())) {
+      wal.appendSwitch(serverEventListener.newRow(this, "switch"));
+      archive.addLastSegment(wal);
+      senders.sendNewWal();
+    }
+  }
+
   /** A fast shutdown. */
   public void shutDown() {
+    switchWal();
     exit(NodeException.Exit.SHUTDOWN);
   }
 
@@ -299,6 +336,7 @@ public final class SimulatedServer {
             startPosition = position();
             availableSince = startedAt;
             receiver.onServerStart();
+            startup.onServerStart();
           }
         });
   }
@@ -340,10 +378,6 @@ public final class SimulatedServer {
     return diskFull;
   }
 
-  public void pauseReplay(boolean paused) {
-    replayPaused = paused;
-  }
-
   /** From now on it takes no new connection, and says why; null: it takes them again. */
   public void reject(@Nullable FailureKind kind) {
     rejectionKind = kind;
@@ -361,12 +395,13 @@ public final class SimulatedServer {
   /** What a server does every now and then. */
   public void tick() {
     if (works()) {
+      startup.tick();
       receiver.tick();
       senders.tick();
     }
   }
 
-  /** {@code pg_promote(false)}. */
+  /** {@code pg_promote(false)}. It ends a pause, and only a restart cancels it. */
   public void promote(String reason) {
     if (!standby || promoting) {
       return;
@@ -374,6 +409,7 @@ public final class SimulatedServer {
     promoting = true;
     int now = generation;
     receiver.stop();
+    startup.setPaused(false);
     serverEventListener.promotionBegins(this, reason);
     scheduler.afterNanos(
         scheduler.random().nextLong(5_000_000, 80_000_000), () -> finishPromotion(now));
@@ -383,14 +419,23 @@ public final class SimulatedServer {
     if (generation != promotionGeneration || !promoting) {
       return;
     }
-    if (hung || replayPaused || diskStalled) {
+    if (hung || diskStalled || !startup.needsWal() || startup.findMoreWal()) {
       scheduler.after(Duration.ofMillis(20), () -> finishPromotion(promotionGeneration));
+      return;
+    }
+    if (hasPartialSegment()) {
+      // The end of recovery reads the last record again, and fails with a PANIC.
+      kill();
+      start(Duration.ofMillis(300));
       return;
     }
     promoting = false;
     standby = false;
     startPosition = position();
-    wal.startNewTimeline();
+    wal.startNewTimeline(startup.nextTimelineId());
+    if (archive != null) {
+      archive.addHistory(wal.timeline());
+    }
     wal.append(serverEventListener.newRow(this, "end of recovery"));
     serverEventListener.promoted(this);
     senders.sendNewWal();
@@ -436,7 +481,7 @@ public final class SimulatedServer {
             diskStalled ? " wedged" : "",
             standby ? " standby" : " primary",
             settings.readOnly() ? " read-only" : "",
-            wal.timeline(),
+            timeline(),
             wal.size(),
             settings.upstream(),
             receiver);
@@ -453,8 +498,9 @@ public final class SimulatedServer {
     standby = false;
     settings.lower();
     settings.upstream("");
+    int timelineId = startup.nextTimelineId();
     wal.truncate(rows);
-    wal.startNewTimeline();
+    wal.startNewTimeline(timelineId);
     wal.append(serverEventListener.newRow(this, "end of recovery"));
     start(Duration.ofMillis(300));
   }
@@ -463,6 +509,7 @@ public final class SimulatedServer {
   public void copyOf(SimulatedServer primary) {
     kill();
     wal.replaceBy(primary.wal);
+    startup.reset();
     standby = true;
     settings.lower();
     settings.upstream(primary.name());
@@ -473,6 +520,7 @@ public final class SimulatedServer {
   /** On its host an operator makes a standby of it that streams from nobody; its history stays. */
   public void restartAsStandby() {
     kill();
+    startup.reset();
     standby = true;
     settings.upstream("");
     start(Duration.ofMillis(300));

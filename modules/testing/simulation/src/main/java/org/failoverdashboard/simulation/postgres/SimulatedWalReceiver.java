@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.monitoring.api.observations.ReplayProgress;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
+import org.failoverdashboard.simulation.postgres.ReplicationConnection.Request;
 import org.jspecify.annotations.Nullable;
 
 /** The WAL receiver of a standby. */
@@ -37,13 +37,28 @@ public final class SimulatedWalReceiver {
   private long streamingSince;
   private long nextAttemptNanos;
   private int latestAttemptId;
-  private boolean invalidWal;
+  private Duration messageInterval = Duration.ZERO;
+  private int requestedTimeline;
+  private @Nullable Lsn received;
+
+  /** The startup process restarts the receiver only once it has replayed up to this row. */
+  private @Nullable Integer restartAtRow;
+
   private @Nullable Instant lastCommitAt;
 
   SimulatedWalReceiver(SimulatedServer server, Scheduler scheduler, HostNetwork network) {
     this.server = server;
     this.scheduler = scheduler;
     this.network = network;
+  }
+
+  /** Limits the bandwidth to one small message per interval. Zero removes the limit. */
+  public void setMessageInterval(Duration interval) {
+    messageInterval = interval;
+  }
+
+  Duration messageInterval() {
+    return messageInterval;
   }
 
   /** It connects anew at the next occasion. */
@@ -61,16 +76,37 @@ public final class SimulatedWalReceiver {
     timeout = readTimeout();
     if (!upstream.equals(server.settings().upstream())) {
       upstream = server.settings().upstream();
-      stop();
+      requestRestart();
     }
     if (!running()) {
       connectSoon();
     }
   }
 
+  private void requestRestart() {
+    if (running() && restartAtRow == null) {
+      restartAtRow = server.wal().size();
+      restartIfDue();
+    }
+  }
+
+  private void restartIfDue() {
+    if (restartAtRow != null && server.startup().hasReplayed(restartAtRow)) {
+      stop();
+      connectSoon();
+    }
+  }
+
+  void onReplayProgress() {
+    if (!running() && server.startup().needsWal()) {
+      connectSoon();
+    }
+    restartIfDue();
+  }
+
   /** The server starts: it reads its settings, and connects. */
   void onServerStart() {
-    invalidWal = false;
+    received = null;
     lastCommitAt = null;
     timeout = readTimeout();
     upstream = server.settings().upstream();
@@ -85,13 +121,17 @@ public final class SimulatedWalReceiver {
   }
 
   private void connect() {
-    if (!server.isRecovering() || upstream.isEmpty() || connection != null) {
+    StartupProcess startup = server.startup();
+    if (!server.isRecovering() || connection != null || !startup.needsWal()) {
+      return;
+    }
+    nextAttemptNanos = scheduler.now() + RETRY_INTERVAL.toNanos();
+    stop();
+    if (startup.findMoreWal() || upstream.isEmpty()) {
       return;
     }
     connecting = true;
-    nextAttemptNanos = scheduler.now() + RETRY_INTERVAL.toNanos();
-    int attemptId = ++latestAttemptId;
-    int generation = server.generation();
+    Request request = requestStream(startup.timelineToRequest().id());
     SimulatedServer primary = server.eventListener().server(upstream);
     network.send(
         server.name(),
@@ -99,49 +139,86 @@ public final class SimulatedWalReceiver {
         () ->
             primary.arrive(
                 primary.generation(),
-                () -> primary.senders().accept(server, generation, attemptId),
-                () -> onRefused(primary, generation, attemptId)));
-  }
-
-  /** Nothing listens there, or it holds another history. */
-  void onRefused(SimulatedServer primary, int generation, int attemptId) {
-    primary.sendTo(server, generation, () -> onAttemptFailed(attemptId));
+                () -> primary.senders().accept(server, request),
+                () ->
+                    primary.sendTo(server, request.generation(), () -> onAttemptFailed(request))));
   }
 
   /**
-   * The sender has other WAL on the same timeline. A real standby receives it, and fails to replay
-   * it.
+   * Every stream starts at a segment boundary (walreceiverfuncs.c, {@code RequestXLogStreaming}).
+   * The model skips the rows that would only be overwritten in the same file.
    */
-  void onInvalidWal(SimulatedServer primary, int generation, int attemptId) {
-    primary.sendTo(
-        server,
-        generation,
-        () -> {
-          invalidWal = true;
-          onAttemptFailed(attemptId);
-        });
+  private Request requestStream(int timeline) {
+    int rows = server.wal().size();
+    if (received == null || timeline != requestedTimeline) {
+      received = Wal.lsn(Wal.segmentStart(rows));
+    }
+    requestedTimeline = timeline;
+    int startRow = timeline == server.timeline() ? rows : Wal.segmentStart(rows);
+    return new Request(server.generation(), ++latestAttemptId, timeline, startRow);
   }
 
-  /** The model keeps no highest position, and dates a commit by its arrival. */
-  ReplayProgress progress() {
-    return new ReplayProgress(true, Lsn.ZERO, null, invalidWal, lastCommitAt, null);
+  /** A receiver fetches the history files before its request can be refused. */
+  void onRefused(Request request, Timeline history) {
+    if (latestAttemptId == request.attemptId()) {
+      server.startup().addHistory(history);
+      stop();
+    }
   }
 
-  private void onAttemptFailed(int attemptId) {
-    connecting = connecting && latestAttemptId != attemptId;
+  /** The sender's WAL does not continue the standby's, which receives it but cannot replay it. */
+  void onInvalidWal(Request request, int endRow) {
+    if (latestAttemptId == request.attemptId()) {
+      server.wal().markStreamed(request.timeline(), endRow);
+      advanceReceived(endRow);
+      stop();
+    }
   }
 
-  void onConnected(ReplicationConnection newConnection, int attemptId) {
-    if (!server.isRecovering() || connection != null || latestAttemptId != attemptId) {
+  void onEndOfTimeline(ReplicationConnection from, Timeline history) {
+    if (connection == from) {
+      server.startup().addHistory(history);
+      requestRestart();
+    }
+  }
+
+  private void advanceReceived(int row) {
+    received = received == null ? Wal.lsn(row) : received.max(Wal.lsn(row));
+  }
+
+  /** {@code pg_last_wal_receive_lsn()}. */
+  @Nullable Lsn received() {
+    return received;
+  }
+
+  /** {@code receive_start_lsn}. */
+  @Nullable Lsn streamStart() {
+    return connection == null ? null : Wal.lsn(Wal.segmentStart(connection.request().startRow()));
+  }
+
+  /** The model dates a commit by its arrival. */
+  @Nullable Instant lastCommitAt() {
+    return lastCommitAt;
+  }
+
+  private void onAttemptFailed(Request request) {
+    if (latestAttemptId == request.attemptId()) {
+      stop();
+    }
+  }
+
+  void onConnected(ReplicationConnection newConnection, Timeline history) {
+    Request request = newConnection.request();
+    if (!server.isRecovering() || connection != null || latestAttemptId != request.attemptId()) {
       sendDisconnect(newConnection);
       return;
     }
     connecting = false;
     connection = newConnection;
-    invalidWal = false;
     streamingSince = scheduler.now();
+    server.startup().addHistory(history);
     onMessage(newConnection);
-    acknowledgeFlush(newConnection);
+    acknowledgeFlush(newConnection, request.startRow());
   }
 
   void onRowsReceived(ReplicationConnection from, int first, List<WalRecord> rows) {
@@ -153,10 +230,12 @@ public final class SimulatedWalReceiver {
       return;
     }
     server.wal().receive(first, rows);
+    server.wal().markStreamed(requestedTimeline, first + rows.size());
     lastCommitAt = START_TIME.plusNanos(scheduler.now());
     onMessage(from);
-    acknowledgeFlush(from);
+    acknowledgeFlush(from, first + rows.size());
     server.senders().sendNewWal();
+    server.startup().replay();
   }
 
   void onMessage(ReplicationConnection from) {
@@ -166,24 +245,22 @@ public final class SimulatedWalReceiver {
     }
   }
 
-  private void acknowledgeFlush(ReplicationConnection to) {
-    int flushedRows = server.wal().size();
+  private void acknowledgeFlush(ReplicationConnection to, int flushedRows) {
+    advanceReceived(flushedRows);
     to.sendToSender(senders -> senders.onReply(to, flushedRows));
   }
 
   void onConnectionLost(ReplicationConnection lostConnection) {
     if (connection == lostConnection) {
-      connection = null;
+      clearConnection();
       connectSoon();
     }
   }
 
   /** Ends the stream, if there is one; the other side is told. */
   void stop() {
-    latestAttemptId++;
-    connecting = false;
     ReplicationConnection closedConnection = connection;
-    connection = null;
+    clearConnection();
     if (closedConnection != null) {
       sendDisconnect(closedConnection);
     }
@@ -194,6 +271,7 @@ public final class SimulatedWalReceiver {
   }
 
   void clearConnection() {
+    restartAtRow = null;
     connection = null;
     connecting = false;
     latestAttemptId++;
@@ -201,6 +279,7 @@ public final class SimulatedWalReceiver {
 
   /** Asks for a sign of life after half of its timeout, and gives up after all of it. */
   void tick() {
+    restartIfDue();
     ReplicationConnection now = connection;
     if (now == null) {
       if (scheduler.now() >= nextAttemptNanos) {
@@ -236,7 +315,9 @@ public final class SimulatedWalReceiver {
   public boolean streamsFrom(SimulatedServer other) {
     return connection != null
         && connection.sender() == other
-        && connection.senderGeneration() == other.generation();
+        && connection.senderGeneration() == other.generation()
+        && requestedTimeline == server.timeline()
+        && server.wal().isPrefixOf(other.wal());
   }
 
   @Override
@@ -258,7 +339,7 @@ public final class SimulatedWalReceiver {
         "streaming",
         now.sender().name(),
         5432,
-        server.timeline(),
+        requestedTimeline,
         Duration.ofNanos(scheduler.now() - lastMessageNanos),
         START_TIME.plusNanos(lastMessageNanos));
   }

@@ -1,6 +1,7 @@
 package org.failoverdashboard.simulation.postgres;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.failoverdashboard.common.postgres.Lsn;
 
@@ -14,10 +15,19 @@ final class Wal {
   private static final long START_LSN = 0x3000000;
   private static final long ROW_BYTES = 0x80;
 
-  private final List<WalRecord> rows = new ArrayList<>();
-  private int timeline = 1;
+  /** A segment has 1 MB, so only a switch completes one within a run. */
+  static final int SEGMENT_ROWS = 8192;
 
-  int timeline() {
+  private final List<WalRecord> rows = new ArrayList<>();
+  private Timeline timeline = Timeline.FIRST;
+
+  /** The timeline of the segment file that was last streamed into. */
+  private int streamedTimeline;
+
+  /** The row at which that file ends. */
+  private int streamedRows;
+
+  Timeline timeline() {
     return timeline;
   }
 
@@ -42,37 +52,70 @@ final class Wal {
   }
 
   /** The server left recovery: whatever follows is on another timeline. */
-  void startNewTimeline() {
-    timeline++;
+  void startNewTimeline(int id) {
+    timeline = new Timeline(id, timeline, rows.size());
+    streamedTimeline = 0;
   }
 
-  /** As the file of the timeline's history has it: a line for each that was left. */
-  String history() {
-    StringBuilder historyLines = new StringBuilder();
-    int before = 1;
-    for (int index = 0; index < rows.size(); index++) {
-      int rowTimeline = rows.get(index).timeline();
-      if (rowTimeline != before) {
-        historyLines.append("%d\t%s\tno recovery target specified\n".formatted(before, lsn(index)));
-        before = rowTimeline;
-      }
+  Timeline timelineBefore(int row) {
+    return timeline.at(row - 1);
+  }
+
+  static int segmentStart(int row) {
+    return row - row % SEGMENT_ROWS;
+  }
+
+  /** A switch record occupies the rest of its segment. */
+  void appendSwitch(WalRecord switchRecord) {
+    rows.addAll(Collections.nCopies(SEGMENT_ROWS - rows.size() % SEGMENT_ROWS, switchRecord));
+  }
+
+  /** Returns the row that follows so many records, or the end of the WAL. */
+  int skipRecords(int from, int count) {
+    int row = from;
+    for (int i = 0; i < count && row < rows.size(); i++) {
+      row = containsAt(rows.get(row), row + 1) ? segmentStart(row) + SEGMENT_ROWS : row + 1;
     }
-    return historyLines.toString();
+    return Math.min(row, rows.size());
+  }
+
+  int fileTimeline() {
+    return Math.max(timeline.id(), streamedTimeline);
+  }
+
+  void markStreamed(int timelineId, int endRow) {
+    if (timelineId >= streamedTimeline) {
+      streamedRows = timelineId == streamedTimeline ? Math.max(streamedRows, endRow) : endRow;
+      streamedTimeline = timelineId;
+    }
+  }
+
+  /** Recovery prefers the file of a newer timeline, even if the older one has more rows. */
+  boolean hasHiddenRows() {
+    return streamedTimeline > timeline.id() && streamedRows < rows.size();
+  }
+
+  void discardHiddenRows() {
+    if (hasHiddenRows()) {
+      rows.subList(streamedRows, rows.size()).clear();
+      timeline = timelineBefore(rows.size());
+    }
   }
 
   /** Loses its last rows. */
   void truncate(int rowCount) {
     rows.subList(Math.max(0, rows.size() - rowCount), rows.size()).clear();
+    timeline = timelineBefore(rows.size());
+    streamedTimeline = 0;
   }
 
   /** True when everything here is there as well, so that it may be streamed from there. */
   boolean isPrefixOf(Wal other) {
-    return rows.isEmpty()
-        || (other.timeline >= timeline && other.containsAt(rows.getLast(), rows.size() - 1));
+    return rows.isEmpty() || other.containsAt(rows.getLast(), rows.size() - 1);
   }
 
-  List<WalRecord> recordsFrom(int index) {
-    return List.copyOf(rows.subList(Math.min(index, rows.size()), rows.size()));
+  List<WalRecord> records(int from, int to) {
+    return List.copyOf(rows.subList(from, to));
   }
 
   /** Takes over what follows on what is here already. */
@@ -81,7 +124,7 @@ final class Wal {
       rows.add(records.get(index - from));
     }
     if (!rows.isEmpty()) {
-      timeline = Math.max(timeline, rows.getLast().timeline());
+      timeline = rows.getLast().timeline();
     }
   }
 
@@ -90,5 +133,6 @@ final class Wal {
     rows.clear();
     rows.addAll(other.rows);
     timeline = other.timeline;
+    streamedTimeline = 0;
   }
 }

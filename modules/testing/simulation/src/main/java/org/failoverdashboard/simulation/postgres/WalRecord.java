@@ -5,16 +5,16 @@ package org.failoverdashboard.simulation.postgres;
  */
 public final class WalRecord {
   private final long id;
-  private final int timeline;
+  private final Timeline timeline;
   private final String label;
 
-  WalRecord(long id, int timeline, String label) {
+  WalRecord(long id, Timeline timeline, String label) {
     this.id = id;
     this.timeline = timeline;
     this.label = label;
   }
 
-  public int timeline() {
+  Timeline timeline() {
     return timeline;
   }
 
@@ -24,6 +24,6 @@ public final class WalRecord {
 
   @Override
   public String toString() {
-    return label + "#" + id + "@" + timeline;
+    return label + "#" + id + "@" + timeline.id();
   }
 }

@@ -129,8 +129,8 @@ enum Fault {
   REPLAY_PAUSED(
       serverFault(
           "replay paused:",
-          server -> server.pauseReplay(true),
-          server -> server.pauseReplay(false))),
+          server -> server.startup().setPaused(true),
+          server -> server.startup().setPaused(false))),
 
   REJECTING((simulationRun, about) -> {
     FailureKind kind =
@@ -173,7 +173,58 @@ enum Fault {
       serverFault(
           "a wait for synchronous standbys is cancelled:",
           server -> server.commits().cancelOldest(),
-          _ -> {}));
+          _ -> {})),
+  /** Each standby gets its own speed, and the primary fails once a backlog has built up. */
+  REPLAY_BACKLOG((simulationRun, about) -> {
+    List<SimulatedServer> servers = about.servers(simulationRun);
+    for (SimulatedServer server : servers) {
+      int millis = RandomSpec.pick(simulationRun.scheduler().random(), 0, 200, 600, 1_500);
+      simulationRun.fault(
+          server.name(),
+          "replay takes " + millis + " ms per record:",
+          () -> server.startup().setTimePerRecord(Duration.ofMillis(millis)));
+    }
+    simulationRun
+        .scheduler()
+        .after(about.recovery(), () -> about.stop(simulationRun, about.node()));
+    // The backlog must outlast the failover.
+    simulationRun
+        .scheduler()
+        .after(
+            about.lasts().plusSeconds(10),
+            () -> servers.forEach(server -> server.startup().setTimePerRecord(Duration.ZERO)));
+    return () -> {};
+  }),
+  /** The next primary fails while its standbys receive the first segment of its timeline. */
+  PARTIAL_SEGMENT((simulationRun, about) -> {
+    List<SimulatedServer> servers = about.servers(simulationRun);
+    simulationRun.fault(
+        about.node(),
+        "slow links in the cluster of",
+        () ->
+            servers.forEach(
+                server -> server.receiver().setMessageInterval(Duration.ofMillis(300))));
+    simulationRun.onPromotion(promoted ->
+        simulationRun
+            .scheduler()
+            .after(
+                about.recovery().dividedBy(3), () -> about.stop(simulationRun, promoted.name())));
+    about.stop(simulationRun, about.node());
+    return () -> {
+      simulationRun.onPromotion(_ -> {});
+      servers.forEach(server -> server.receiver().setMessageInterval(Duration.ZERO));
+    };
+  }),
+  WAL_SWITCH(serverFault("WAL switch:", SimulatedServer::switchWal, _ -> {})),
+  /** An isolated primary archives its segment, possibly after a failover that a standby missed. */
+  ARCHIVE_PAST_FORK((simulationRun, about) -> {
+    Runnable reconnect = ISOLATE.inject(simulationRun, about);
+    about.stop(simulationRun, about.other());
+    return () -> {
+      WAL_SWITCH.inject(simulationRun, about);
+      reconnect.run();
+    };
+  });
 
   /** Whom it concerns, and how. */
   record About(
@@ -208,6 +259,20 @@ enum Fault {
 
     InstanceHost instanceHost(SimulationRun simulationRun) {
       return simulationRun.machines().get(observer);
+    }
+
+    List<SimulatedServer> servers(SimulationRun simulationRun) {
+      return spec.names().stream().map(simulationRun::server).toList();
+    }
+
+    /** Stops a server, and starts it again after the duration of the fault. */
+    void stop(SimulationRun simulationRun, String name) {
+      SimulatedServer server = simulationRun.server(name);
+      simulationRun.fault(
+          name,
+          bothWays ? "killed:" : "without power:",
+          bothWays ? server::kill : server::powerOff);
+      simulationRun.scheduler().after(lasts, () -> server.start(recovery));
     }
 
     /** Disconnects the node from the hosts, and returns the action that reconnects it. */

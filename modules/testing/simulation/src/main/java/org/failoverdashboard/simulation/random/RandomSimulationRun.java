@@ -133,6 +133,9 @@ public final class RandomSimulationRun {
       String serverName = cluster.names().getFirst();
       simulationRun.stubbornClient(clientIsLocal ? serverName : "stubborn client", serverName);
     }
+    if (random.nextBoolean()) {
+      spec.clusters().forEach(simulationRun::shareArchive);
+    }
     planOperations(simulationRun, draw);
     int faultCount = random.nextInt(10) == 0 ? 0 : random.nextInt(1, 7);
     for (int i = 0; i < faultCount; i++) {
@@ -178,7 +181,10 @@ public final class RandomSimulationRun {
             Fault.ISOLATE,
             Fault.RESTART,
             Fault.FIREWALL_REJECT,
-            Fault.OLD_DATA);
+            Fault.OLD_DATA,
+            Fault.REPLAY_BACKLOG,
+            Fault.PARTIAL_SEGMENT,
+            Fault.ARCHIVE_PAST_FORK);
     return severeFaults.get(random.nextInt(severeFaults.size()));
   }
 

@@ -47,7 +47,7 @@ final class RandomSpec {
           case 4 -> SynchronousNames.first(1, nodeNames);
           default -> SynchronousNames.NONE;
         };
-    boolean lossAllowed = synchronous.count() == 0 && random.nextBoolean();
+    boolean lossAllowed = random.nextInt(synchronous.count() == 0 ? 2 : 6) == 0;
     int requiredInstances = random.nextInt(1, instanceCount + 1);
     Policy policy =
         Policies.of(requiredInstances, lossAllowed ? 1 << 20 : 0, Duration.ofSeconds(10));

@@ -52,6 +52,7 @@ final class ClusterInvariantChecker {
   private boolean refusalReported;
   private long divergedRows;
   private long lostRows;
+  private long lostRowsBeforeTerm;
 
   ClusterInvariantChecker(ClusterSpec spec, ActualClusterState actual) {
     this.spec = spec;
@@ -165,6 +166,7 @@ final class ClusterInvariantChecker {
       throw new InvariantViolation("terms-grow", "term " + newTerm + " follows " + term);
     }
     term = newTerm;
+    lostRowsBeforeTerm = lostRows;
     if (actual.countRunningFailovers() > 1) {
       throw new InvariantViolation(
           "one-failover", "term " + newTerm + " began before the last had ended");
@@ -199,6 +201,16 @@ final class ClusterInvariantChecker {
     }
     term = cluster.term();
     publishedPrimary = primary;
+  }
+
+  /** The verdict must be true even where the policy allows loss. */
+  void onReportedLossless() {
+    if (lostRows > lostRowsBeforeTerm && !changedManually) {
+      throw new InvariantViolation(
+          "lossless",
+          "term %d is reported as lossless, but lost %d acknowledged rows"
+              .formatted(term, lostRows - lostRowsBeforeTerm));
+    }
   }
 
   void onStepTaken(FailoverStep step, SimulatedServer server) {
@@ -257,6 +269,10 @@ final class ClusterInvariantChecker {
     requireNotInMaintenance("promotion", server);
     if (recordedNode(server).promotion() == Promotion.NEVER) {
       throw new InvariantViolation("never-promote", server.name() + " is promoted");
+    }
+    if (server.hasPartialSegment()) {
+      throw new InvariantViolation(
+          "whole-segment", server.name() + " is promoted while a partial segment hides its WAL");
     }
     if (promotedInTerm == term
         && promotingServer != server

@@ -35,6 +35,7 @@ import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 import org.failoverdashboard.simulation.postgres.ServerEventListener;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
+import org.failoverdashboard.simulation.postgres.WalArchive;
 import org.failoverdashboard.simulation.postgres.WalRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +104,9 @@ public final class SimulationRun
       SimulatedServer server =
           new SimulatedServer(nodeName, spec.cluster().id().toString(), scheduler, network, this);
       server.settings().synchronous(spec.synchronous());
+      if (disabledSafeguard == DisabledSafeguard.TIMELINE_PROOF_SKIPPED) {
+        server.startup().confirmEveryTimeline();
+      }
       servers.put(nodeName, server);
     }
     SimulatedServer primary = server(spec.names().getFirst());
@@ -140,6 +144,13 @@ public final class SimulationRun
   /** A client that writes to one server for ever, from its own host or from another. */
   public void stubbornClient(String host, String server) {
     new SimulatedClient(host, scheduler, network, () -> server(server), 150_000_000, true).start();
+  }
+
+  /** Gives the servers of the cluster one WAL archive. */
+  public void shareArchive(ClusterSpec spec) {
+    trace.add("setup", spec.cluster().name() + " has a shared archive");
+    WalArchive archive = new WalArchive();
+    spec.names().forEach(name -> server(name).useArchive(archive));
   }
 
   public SimulatedServer published(ClusterSpec spec) {
@@ -561,6 +572,12 @@ public final class SimulationRun
     String name = checkerFor(cluster).spec().cluster().node(primary).map(Node::name).orElseThrow();
     trace.add("records", name + " is " + reason + " in term " + cluster.term());
     checkerFor(cluster).onPublished(cluster, primary, reason);
+  }
+
+  @Override
+  public void reportedLossless(Cluster cluster) {
+    trace.add("records", "term " + cluster.term() + " is recorded as lossless");
+    checkerFor(cluster).onReportedLossless();
   }
 
   @Override
