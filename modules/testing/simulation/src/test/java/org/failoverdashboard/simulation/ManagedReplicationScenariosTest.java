@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.regions.api.policy.NoStandbyAction.BLOCK;
 import static org.failoverdashboard.regions.api.policy.NoStandbyAction.CONTINUE;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
@@ -12,6 +13,7 @@ import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.failoverdashboard.simulation.random.RandomSimulationRun;
 import org.failoverdashboard.simulation.random.SimulationBatch;
 import org.failoverdashboard.simulation.world.ClusterSpec;
+import org.failoverdashboard.simulation.world.FinalState;
 import org.failoverdashboard.simulation.world.InstanceHost;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -136,6 +138,24 @@ final class ManagedReplicationScenariosTest {
       stage.run(20);
       assertThat(stage.primary()).isEqualTo("orders-1");
       assertThat(stage.blockedBy()).contains("loss-not-allowed");
+    }
+  }
+
+  @Test
+  void restoredNodeThatStartsDuringItsRejoinIsLeftToOperator() {
+    try (Stage stage = stage(BLOCK, 1, "eu", "us", "ap")) {
+      // With the archive, the restore chooses a later timeline than the failover.
+      stage.simulationRun.shareArchive(stage.spec);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
+      stage.runUntil("orders-2 is the primary", () -> stage.primary().equals("orders-2"));
+      stage.simulationRun.restore("orders-1", 10);
+      stage.server(1).kill();
+      stage.runUntil("the rejoin starts", () -> stage.countEvents("node.rejoin_started") > 0);
+      stage.server(1).start(Duration.ZERO);
+      stage.run(15);
+
+      assertThat(stage.blockedBy()).contains("competing-primaries");
+      assertThat(FinalState.afterLong(stage.simulationRun)).isEqualTo(FinalState.DEGRADED);
     }
   }
 

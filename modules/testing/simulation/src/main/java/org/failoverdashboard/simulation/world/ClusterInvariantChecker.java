@@ -246,12 +246,16 @@ final class ClusterInvariantChecker {
   /** On its host an operator begins to make it a standby. */
   void onRejoinStarted(SimulatedServer server) {
     requireFaultInjected(server.name() + " is made a standby");
-    restoredServers.remove(server);
     boolean primary = recordedNode(server).id().equals(actual.recordedCluster().primary());
     if (primary && server == lastPromoted && server.takesWrites()) {
       throw new InvariantViolation(
           "primary-kept", "the primary " + server.name() + " was made a standby");
     }
+  }
+
+  /** Until now, a failed rejoin would have left the restored data in place. */
+  void onRejoined(SimulatedServer server) {
+    restoredServers.remove(server);
   }
 
   private void requireNotInMaintenance(String action, SimulatedServer server) {

@@ -38,6 +38,7 @@ record SimulatedRejoinCommand(SimulationRun simulationRun) implements RejoinActi
     boolean canRejoin = primary.takesWrites() && server.life() == SimulatedServer.Life.STOPPED;
     if (canRejoin) {
       server.copyOf(primary);
+      simulationRun.checkerFor(server.name()).onRejoined(server);
     }
     callback.accept(
         new Result(canRejoin, canRejoin ? "" : primary.name() + " gives no base backup"));
