@@ -118,8 +118,8 @@ public interface FailoverRepository extends FailoverLog {
 
   /**
    * Returns whether a cascade from this node would be unintended. Either the standby has not been
-   * seen following a primary since the node was replaced, or a switchover that attached it was just
-   * rolled back.
+   * seen following a primary since the node was replaced, or a failover or switchover that attached
+   * it was just rolled back.
    */
   boolean missedReplacement(ClusterId cluster, NodeId replacedNode, NodeId standby)
       throws FailoverLogException;

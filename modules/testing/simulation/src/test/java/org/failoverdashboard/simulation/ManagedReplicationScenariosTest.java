@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
+import org.failoverdashboard.core.api.FailoverStep;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.failoverdashboard.simulation.random.RandomSimulationRun;
@@ -156,6 +157,32 @@ final class ManagedReplicationScenariosTest {
 
       assertThat(stage.blockedBy()).contains("competing-primaries");
       assertThat(FinalState.afterLong(stage.simulationRun)).isEqualTo(FinalState.DEGRADED);
+    }
+  }
+
+  @Test
+  void standbyThatMissedRollbackLeavesFormerCandidate() {
+    try (Stage stage = stage(CONTINUE, 1, "eu", "us", "ap")) {
+      stage.injectFault(1, "hangs:", stage.server(1)::hang);
+      stage.runUntil(
+          "orders-2 is chosen",
+          () -> stage.simulationRun.hasIntent(FailoverStep.PROMOTE, "orders-2"));
+      stage.injectFault(2, "shut down:", stage.server(2)::shutDown);
+      stage.run(1);
+      stage.simulationRun.setMember(stage.spec, "orders-2", false);
+      stage.simulationRun.setMember(stage.spec, "orders-3", false);
+      stage.server(1).thaw();
+      stage.runUntil("the failover is abandoned", () -> !stage.isFailingOver());
+      assertThat(stage.server(3).settings().upstream()).isEqualTo("orders-2");
+
+      stage.server(2).start(Duration.ZERO);
+      stage.simulationRun.setMember(stage.spec, "orders-2", true);
+      stage.run(10);
+      stage.simulationRun.setMember(stage.spec, "orders-3", true);
+      stage.run(10);
+
+      assertThat(stage.primary()).isEqualTo("orders-1");
+      assertThat(FinalState.of(stage.simulationRun)).isEqualTo(FinalState.HEALTHY);
     }
   }
 

@@ -39,7 +39,11 @@ enum LeftoverCascadeQuery implements StatementBatcher.Statement<Boolean> {
   private static final String ABANDONED_SQL =
       """
       select from failover join failover_step on failover_id = failover.id
-      where node_id = asked.standby and cluster_id = asked.cluster and target in (asked.upstream, node_id)
+      where node_id = asked.standby and cluster_id = asked.cluster
+        and (target in (asked.upstream, node_id) or exists (
+          select from failover_step promotion
+          where promotion.failover_id = failover.id and promotion.step = 'PROMOTE'
+            and promotion.node_id = asked.upstream))
         and step = 'REPOINT' and state = 'ABANDONED'
         and (ended_at > clock_timestamp() - interval '10 minutes' or not exists (
           select from lost_standby since

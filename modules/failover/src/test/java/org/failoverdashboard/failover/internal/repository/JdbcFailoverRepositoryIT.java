@@ -668,6 +668,22 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
         .isFalse();
   }
 
+  @Test
+  void cascadeFromCandidateOfAbandonedFailoverIsNotIntended() throws FailoverLogException {
+    JdbcFailoverRepository repository = repository(first);
+    FailoverClaim claim = claim(first);
+    repository.recordIntent(
+        claim,
+        Map.of(
+            FailoverStep.PROMOTE, List.of(candidate), FailoverStep.REPOINT, List.of(spareStandby)));
+    repository.abandoned(claim, "test");
+
+    assertThat(repository.missedReplacement(cluster().id(), candidate.id(), spareStandby.id()))
+        .isTrue();
+    assertThat(repository.missedReplacement(cluster().id(), oldPrimary.id(), spareStandby.id()))
+        .isFalse();
+  }
+
   private Diagnosis diagnosis(Diagnosis.Kind kind) {
     return new Diagnosis(kind, oldPrimary.id(), "as the test says");
   }

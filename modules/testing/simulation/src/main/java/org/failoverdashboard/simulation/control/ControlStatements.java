@@ -232,7 +232,10 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
     if (tables
         .failoversOf(cluster)
         .filter(row -> row.isAbandoned() && row.hasIntent(FailoverStep.REPOINT, standby))
-        .filter(row -> replacedPrimary.equals(row.target) || standby.equals(row.target))
+        .filter(row ->
+            replacedPrimary.equals(row.target)
+                || standby.equals(row.target)
+                || row.hasIntent(FailoverStep.PROMOTE, replacedPrimary))
         .anyMatch(row ->
             tables.now() - row.endedAt() < Duration.ofMinutes(10).toNanos()
                 || row.term > tables.repointTerm(standby))) {
