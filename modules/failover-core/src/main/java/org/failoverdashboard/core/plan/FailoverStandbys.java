@@ -476,7 +476,21 @@ final class FailoverStandbys {
         .filter(node -> upstreams.containsKey(node.id()) && !isForeignNode(node))
         .filter(node -> !node.equals(candidate) && !excludedNodes.contains(node.id()))
         .filter(node -> followedExcludedNode || !followersOfExcluded.contains(node.id()))
+        .filter(node -> !needsRewind(node, candidate))
         .toList();
+  }
+
+  /** Waiting for such a standby to stream would delay its rejoin, and commits that need it. */
+  private boolean needsRewind(Node node, Node candidate) {
+    StandbyPosition standby = position(node);
+    StandbyPosition chosen = position(candidate);
+    if (standby == null || chosen == null) {
+      return false;
+    }
+    // Without its WAL receiver, a standby past a fork reports its old timeline again.
+    return standby.hasDiverged()
+        || (standby.timeline() < chosen.timeline()
+            && standby.replay().position().compareTo(chosen.position()) > 0);
   }
 
   PreFailoverTopology topology() {

@@ -68,6 +68,17 @@ final class TimelineScenariosTest {
   }
 
   @Test
+  void failoverDoesNotWaitForStandbyPastFork() {
+    try (Stage stage = Stage.create(twoRegions(0), 1)) {
+      losePrimaryWithStandbyPastFork(stage);
+      stage.simulationRun.withRejoin();
+      stage.run(20);
+
+      assertThat(FinalState.of(stage.simulationRun)).isEqualTo(FinalState.HEALTHY);
+    }
+  }
+
+  @Test
   void standbyPastForkRejoins() {
     try (Stage stage = Stage.create(twoRegions(0), 1)) {
       replayArchivePastFork(stage);
