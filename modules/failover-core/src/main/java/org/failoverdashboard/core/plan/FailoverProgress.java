@@ -52,7 +52,7 @@ public record FailoverProgress(
             fencing,
             upstreams,
             heldBack,
-            assessment.checkedAgainst(topology, promoting, observations));
+            assessment.checkedAgainst(topology, promoting, upstreams.keySet(), observations));
   }
 
   /**

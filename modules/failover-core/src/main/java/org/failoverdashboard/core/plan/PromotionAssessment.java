@@ -1,9 +1,11 @@
 package org.failoverdashboard.core.plan;
 
+import java.util.Set;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +28,26 @@ public record PromotionAssessment(Lsn requiredPosition, @Nullable DataLoss loss)
    * Drops the loss estimate if the servers show that the cluster continued during an interruption.
    */
   public PromotionAssessment checkedAgainst(
-      PreFailoverTopology topology, NodeId candidate, ClusterObservations observations) {
+      PreFailoverTopology topology,
+      NodeId candidate,
+      Set<NodeId> detached,
+      ClusterObservations observations) {
+    // Such a primary can send WAL to other standbys, but cannot commit without a detached one.
+    boolean primaryBlocked =
+        observations
+            .node(topology.oldPrimary())
+            .flatMap(NodeObservations::current)
+            .filter(state ->
+                state.readOnly()
+                    || (!state.synchronousStandbyNames().isBlank()
+                        && state
+                            .synchronousStandbyNames()
+                            .equals(topology.waited().standbyNames())))
+            .isPresent();
     boolean outdated =
         observations.nodes().stream()
             .filter(node -> !node.node().id().equals(candidate))
+            .filter(node -> !primaryBlocked || detached.contains(node.node().id()))
             .anyMatch(node ->
                 node.lastKnown()
                     .filter(state -> state.timeline() == topology.timeline())

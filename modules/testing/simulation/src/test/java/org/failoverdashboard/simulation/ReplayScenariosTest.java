@@ -92,4 +92,23 @@ final class ReplayScenariosTest {
       assertOneLosslessPromotion(stage);
     }
   }
+
+  @Test
+  void unacknowledgedWalOnAsynchronousStandbyKeepsLosslessVerdict() {
+    try (Stage stage = Stage.create(TimelineScenariosTest.twoRegions(0), 1)) {
+      stage.simulationRun.stubbornClient("orders-1", "orders-1");
+      stage.injectFault(3, "killed:", stage.server(3)::kill);
+      killPrimary(stage);
+      stage.runUntil("orders-2 is promoted", () -> !stage.server(2).standby());
+      stage.killAndRestart(2, 12);
+      stage.server(1).start(Duration.ZERO);
+      stage.server(3).start(Duration.ZERO);
+      stage.run(10);
+      assertThat(stage.server(3).position()).isGreaterThan(stage.server(2).position());
+
+      stage.run(30);
+      assertOneLosslessPromotion(stage);
+      assertThat(FinalState.of(stage.simulationRun)).isEqualTo(FinalState.HEALTHY);
+    }
+  }
 }
