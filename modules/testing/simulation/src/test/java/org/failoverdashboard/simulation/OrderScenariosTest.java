@@ -194,7 +194,7 @@ final class OrderScenariosTest {
   @Tag("slow")
   void scenario12WritesResumeWhenTargetAndControlDatabaseFail() {
     List<Integer> blockedAtCalls = new ArrayList<>();
-    for (int callCount = 1; callCount <= 40; callCount++) {
+    for (int callCount = 1; callCount <= 55; callCount++) {
       try (Stage stage = Stage.create(ANY_1, 1)) {
         String leader = stage.leader().host();
         stage.simulationRun.switchOver(stage.spec, "orders-2");
