@@ -95,7 +95,10 @@ public record ReplayRules(
       return awaitedFollowers(best).isEmpty() ? new Action.Proceed(choice) : await(best);
     }
     return replace(best, failedSources)
-        .orElseGet(() -> mayImprove(best) ? await(best) : new Action.Proceed(choice));
+        .orElseGet(() ->
+            mayImprove(best) || !awaitedFollowers(best).isEmpty()
+                ? await(best)
+                : new Action.Proceed(choice));
   }
 
   private Optional<Action> replace(StandbyPosition best, Set<NodeId> failedSources) {

@@ -16,9 +16,14 @@ final class ReplayMeter {
   private static final long MIN_REPORT_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long MAX_REPORT_INTERVAL_NANOS = Duration.ofSeconds(30).toNanos();
 
+  /**
+   * The speed is measured over one to two such periods, because it changes with the WAL's content.
+   */
+  private static final long WINDOW_NANOS = Duration.ofSeconds(5).toNanos();
+
   private record Sample(long remainingBytes, long atNanos) {}
 
-  private record Measurement(Sample first, Sample lastChange) {}
+  private record Measurement(Sample first, Sample nextFirst, Sample lastChange) {}
 
   private final FailoverListener listener;
   private final Time time;
@@ -38,9 +43,12 @@ final class ReplayMeter {
     Sample now = new Sample(remainingBytes, time.nanoTime());
     Measurement measurement = measurements.get(standby.id());
     if (measurement == null || remainingBytes > measurement.lastChange().remainingBytes()) {
-      measurement = new Measurement(now, now);
+      measurement = new Measurement(now, now, now);
     } else if (remainingBytes < measurement.lastChange().remainingBytes()) {
-      measurement = new Measurement(measurement.first(), now);
+      measurement =
+          now.atNanos() - measurement.nextFirst().atNanos() < WINDOW_NANOS
+              ? new Measurement(measurement.first(), measurement.nextFirst(), now)
+              : new Measurement(measurement.nextFirst(), now, now);
     }
     measurements.put(standby.id(), measurement);
     Duration unchanged = Duration.ofNanos(now.atNanos() - measurement.lastChange().atNanos());

@@ -34,7 +34,7 @@ final class ReplayWait {
   private final FailoverStandbys standbys;
   private final ReplayMeter meter;
   private final Time time;
-  private final Set<NodeId> unresponsive = new HashSet<>();
+  private final Map<NodeId, Long> unresponsiveSinceNanos = new HashMap<>();
   private final Set<NodeId> failedSources = new HashSet<>();
 
   ReplayWait(FailoverStandbys standbys, FailoverListener listener, Time time) {
@@ -51,7 +51,7 @@ final class ReplayWait {
       if (action instanceof Action.Proceed(Choice choice)) {
         standbys.setLateFollowers(
             rules.positions().stream()
-                .filter(it -> rules.isReplaying(it) || unresponsive.contains(it.node().id()))
+                .filter(it -> rules.isReplaying(it) || rules.unavailable().contains(it.node().id()))
                 .map(StandbyPosition::node)
                 .toList());
         return choice;
@@ -77,7 +77,9 @@ final class ReplayWait {
       NodeId id = standby.node().id();
       ReplayRules.Pace pace = meter.measure(standby.node(), standby.replay().remainingBytes());
       paces.put(id, pace);
-      if (pace.isStalled() && unresponsive.contains(id)) {
+      long now = time.nanoTime();
+      if (now - unresponsiveSinceNanos.getOrDefault(id, now)
+          >= ReplayRules.STALL_TIMEOUT.toNanos()) {
         unavailable.add(id);
       } else if (pace.isStalled() && standby.hasBacklog() && standby.replay().idle()) {
         standbys.update(standby.withoutUnreplayedWal());
@@ -97,9 +99,9 @@ final class ReplayWait {
               .filter(it -> !standbys.excludedNodes().contains(it.id()))
               .toList();
     }
-    nodes.forEach(node -> unresponsive.add(node.id()));
+    nodes.forEach(node -> unresponsiveSinceNanos.putIfAbsent(node.id(), time.nanoTime()));
     standbys
         .awaitReplay(nodes, awaited, POLL_TIMEOUT)
-        .forEach(node -> unresponsive.remove(node.id()));
+        .forEach(node -> unresponsiveSinceNanos.remove(node.id()));
   }
 }

@@ -2,6 +2,7 @@ package org.failoverdashboard.core.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import org.failoverdashboard.monitoring.api.observations.TimelineProof;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +98,25 @@ final class ReplayWaitTest extends DeadPrimary {
 
     assertThat(run()).isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
     assertThat(world.log).doesNotContain("promote beta");
+  }
+
+  @Test
+  void keepsReadyCandidateThatMissesOnePoll() throws InterruptedException {
+    world.server("beta").position = 1010;
+    replays("gamma", 1_000, 1);
+    world.onCall(
+        "read replay of beta",
+        () -> {
+          time.sleep(Duration.ofSeconds(5));
+          world.onCall(
+              "read replay of beta",
+              () -> {
+                world.server("beta").unresponsive = true;
+                world.onCall("replay gamma", () -> world.server("beta").unresponsive = false);
+              });
+        });
+
+    assertPromotesOnly("beta");
   }
 
   @Test

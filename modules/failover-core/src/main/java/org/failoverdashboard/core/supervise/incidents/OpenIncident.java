@@ -325,6 +325,8 @@ public final class OpenIncident {
             ", which takes about "
                 + UnitFormat.time(Duration.ofSeconds(remainingTime.toSeconds() + 1));
       }
+      // The report ends a blocked state, so a later block by the same rule must be emitted.
+      incident.blockerKey = "";
       emitter.write(
           cluster, "failover.replay_awaited", instanceActor, incident.id(), reason, payload);
     }
