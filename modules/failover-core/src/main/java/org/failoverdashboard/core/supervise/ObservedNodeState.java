@@ -26,17 +26,6 @@ public final class ObservedNodeState {
     return readObservation(node, ObservedNodeState::isProvenDown, false);
   }
 
-  /**
-   * Returns the node's last known timeline, or 0. Without a WAL receiver, a standby may report only
-   * the timeline of its last restartpoint.
-   */
-  public int timeline(Node node) {
-    return readObservation(
-        node,
-        observations -> observations.lastKnown().map(ServerState::provenTimeline).orElse(0),
-        0);
-  }
-
   public Optional<ServerState> lastState(Node node) {
     return readObservation(node, NodeObservations::lastKnown, Optional.empty());
   }

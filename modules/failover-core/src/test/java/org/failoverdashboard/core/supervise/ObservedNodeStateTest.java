@@ -29,7 +29,7 @@ class ObservedNodeStateTest {
   void remembersTheTimelineOfAFailedStandby() {
     fixture.testCluster.streams("beta", 1200, 3, "alpha").refuses("beta");
 
-    assertThat(nodeState.timeline(beta)).isEqualTo(3);
+    assertThat(nodeState.lastState(beta).orElseThrow().timeline()).isEqualTo(3);
   }
 
   @Test
@@ -45,7 +45,7 @@ class ObservedNodeStateTest {
     fixture.unobserved = true;
 
     assertThat(nodeState.isDown(beta)).isFalse();
-    assertThat(nodeState.timeline(beta)).isZero();
+    assertThat(nodeState.lastState(beta)).isEmpty();
     assertThat(nodeState.minimumPosition(beta)).isEqualTo(Lsn.ZERO);
   }
 }
