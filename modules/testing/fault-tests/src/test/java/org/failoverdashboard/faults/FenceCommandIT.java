@@ -136,6 +136,7 @@ class FenceCommandIT extends DedicatedLab {
         "the rollback",
         () ->
             calls().contains("failure hook-vetoed")
+                && !lab.emittedEvents("incident.restored").isEmpty()
                 && lab.controlDatabase.countFailovers(FaultLab.CLUSTER, "RUNNING") == 0);
     assertThat(lab.emittedEvents("incident.quiesced")).isEmpty();
     assertThat(lab.emittedEvents("incident.restored").getFirst().reason())

@@ -103,7 +103,20 @@ class FormerPrimaryReturnIT {
       lab.rejoinTarget().open();
 
       lab.await("the old primary streams", () -> oldPrimary.streamsFrom(newPrimary));
+      // A running rejoin would write into the directory while it is deleted.
+      lab.await(
+          "the standby's rejoin has ended",
+          () ->
+              offlineStandby.streamsFrom(newPrimary)
+                  || countEvents(lab, "node.rejoin_started", offlineStandby)
+                      == countEvents(lab, "node.rejoin_failed", offlineStandby));
     }
+  }
+
+  private static long countEvents(FaultLab lab, String type, LabNode node) {
+    return lab.emittedEvents(type).stream()
+        .filter(it -> it.payload().contains(node.name()))
+        .count();
   }
 
   /** The primary and that standby go down together. */
