@@ -166,9 +166,8 @@ public final class CandidateSelector {
   static String unprovenHistoryReason(StandbyPosition standby) {
     return standby.hasDiverged()
         ? "has diverged from the primary's history"
-        : ("is not known to replay timeline %d, so a promotion or restart could lose WAL that it has confirmed"
-                + " (start the primary again, or see \"Unproven timeline\" in docs/operations/troubleshooting.md)")
-            .formatted(standby.timeline());
+        : "has an unproven timeline, so a promotion or restart could lose WAL that it has confirmed"
+            + " (start the primary again, or see docs/operations/troubleshooting.md)";
   }
 
   /** Explains why a standby's position is not final or complete. */

@@ -26,6 +26,7 @@ class TimelineProofTest {
   private ClusterObservations observations = ObservationScenario.withNodes("a", "b").observations();
   private Instant startedAt = Instant.EPOCH;
   private long nanos;
+  private int timeline = 2;
 
   @ParameterizedTest
   @CsvSource({
@@ -49,6 +50,20 @@ class TimelineProofTest {
     startedAt = startedAt.plusSeconds(1);
     probeStandby("0/3000000", "0/3800110", RETRY_WAIT);
 
+    assertThat(standby().hasProvenHistory()).isTrue();
+  }
+
+  @Test
+  void proofAppliesAgainWhenPartialSegmentOfNextTimelineIsRemoved() {
+    probeStandby("0/3800010", "0/3800010", null);
+    timeline = 3;
+    probeStandby("0/3020000", "0/3800010", RETRY_WAIT);
+    probeStandby("0/3020000", "0/3800010", RETRY_WAIT);
+    assertThat(standby().hasProvenHistory()).isFalse();
+
+    timeline = 2;
+    probeStandby("0/3020000", "0/3800010", RETRY_WAIT);
+    probeStandby("0/3020000", "0/3800010", RETRY_WAIT);
     assertThat(standby().hasProvenHistory()).isTrue();
   }
 
@@ -100,7 +115,7 @@ class TimelineProofTest {
         received.max(replayed),
         replayed,
         ReplayProgress.of(received, replayed, wait, "0")
-            .withTimelineProof(TimelineProof.of(2, 1, received, null, replayed, wait)));
+            .withTimelineProof(TimelineProof.of(timeline, 1, received, null, replayed, wait)));
   }
 
   private void probePrimary(String position) {
@@ -112,7 +127,7 @@ class TimelineProofTest {
     ServerState state =
         new ServerState(
             progress != null,
-            2,
+            timeline,
             position,
             replayed,
             null,

@@ -62,8 +62,8 @@ class PartialSegmentIT extends DedicatedLab {
         "the refusal names the cause",
         () ->
             lab.emittedEvents("incident.blocked").stream()
-                .anyMatch(it ->
-                    it.reason().contains(follower.name() + " is not known to replay timeline")));
+                .anyMatch(
+                    it -> it.reason().contains(follower.name() + " has an unproven timeline")));
     assertThat(lab.runningStandbys()).containsExactly(follower);
   }
 

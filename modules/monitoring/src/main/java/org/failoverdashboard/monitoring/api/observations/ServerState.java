@@ -176,25 +176,26 @@ public record ServerState(
   ServerState mergeWithPrevious(ServerState before) {
     boolean sameServerRun = inRecovery && before.startedAt.equals(startedAt);
     int knownTimeline = sameServerRun ? Math.max(timeline, before.provenTimeline()) : timeline;
-    boolean sameHistory =
-        knownTimeline <= before.timeline && before.systemIdentifier.equals(systemIdentifier);
     // A rewind discards the WAL of a diverged standby, which must not look like a loss.
     Lsn previousHeldLsn =
         before.recovery == null || before.hasDiverged() ? Lsn.ZERO : before.recovery.held();
+    ReplayProgress progress = recovery;
+    if (progress != null && before.systemIdentifier.equals(systemIdentifier)) {
+      progress =
+          progress
+              .withEarlierPosition(knownTimeline <= before.timeline ? previousHeldLsn : Lsn.ZERO)
+              .withTimelineProof(
+                  knownTimeline > timeline
+                      ? before.timelineProof()
+                      : TimelineProof.merge(before, sameServerRun, timeline, progress));
+    }
     boolean expectsReceiver = inRecovery && hasUpstream;
     return copyWith(
         knownTimeline,
         (expectsReceiver && receiverName != null) || before.receiverName == null
             ? receiverName
             : before.receiverName,
-        recovery == null || !sameHistory
-            ? recovery
-            : recovery
-                .withEarlierPosition(previousHeldLsn)
-                .withTimelineProof(
-                    knownTimeline > timeline
-                        ? before.timelineProof()
-                        : TimelineProof.merge(before, sameServerRun, timeline, recovery)),
+        progress,
         exempt == null ? before.exempt : exempt,
         synchronousSince(before));
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *       one of the old timeline, so a promotion fails with a PANIC, and a restart finds less WAL.
  * </ul>
  *
- * @param recordedTimeline the timeline in its control file
+ * @param recordedTimeline the timeline in its control file, or a later one that was proved earlier
  * @param replayed its replay position when the status was determined
  */
 public record TimelineProof(Status status, int recordedTimeline, Lsn replayed) {
@@ -86,6 +86,14 @@ public record TimelineProof(Status status, int recordedTimeline, Lsn replayed) {
     TimelineProof current = reading.timelineProof();
     ReplayProgress earlierProgress = before.recovery();
     TimelineProof earlier = before.timelineProof();
+    if (sameRun && current != null && before.provenTimeline() > current.recordedTimeline) {
+      // The control file can be several timelines behind. An earlier proof covers those in between.
+      if (timeline > before.provenTimeline()) {
+        current = new TimelineProof(current.status, before.provenTimeline(), current.replayed);
+      } else if (timeline < before.timeline()) {
+        return current.with(Status.REPLAYED);
+      }
+    }
     if (earlierProgress == null || earlier == null || timeline != before.timeline()) {
       return current;
     }
