@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tolerant whether the group survives the loss of any one member
  * @param warnings differences between the members that do not stop the group
+ * @param available whether the control database can commit
  */
 public record GroupStatus(
     Instant observedAt,
@@ -18,7 +19,8 @@ public record GroupStatus(
     List<String> warnings,
     long epoch,
     int postgresVersion,
-    List<GroupMemberStatus> members) {
+    List<GroupMemberStatus> members,
+    boolean available) {
   public enum GroupMemberRole {
     PRIMARY,
     STANDBY,
@@ -31,6 +33,10 @@ public record GroupStatus(
   /**
    * @param voter whether commits may wait for it, and it may become the primary
    * @param version empty if it is unresponsive
+   * @param dispensable whether the other two members would continue without it
+   * @param problems the checks that fail on it
+   * @param freeBytes on the disk of its data directory; null if unknown
+   * @param commitMillis the duration of its last test commit; null if that failed or is unknown
    */
   public record GroupMemberStatus(
       String name,
@@ -40,5 +46,9 @@ public record GroupStatus(
       boolean voter,
       @Nullable Long lagBytes,
       String version,
-      String error) {}
+      String error,
+      boolean dispensable,
+      List<String> problems,
+      @Nullable Long freeBytes,
+      @Nullable Long commitMillis) {}
 }

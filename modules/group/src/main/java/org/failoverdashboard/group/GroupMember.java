@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.failoverdashboard.common.GroupStatus;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.Time;
@@ -22,6 +23,7 @@ import org.failoverdashboard.group.database.DatabaseController;
 import org.failoverdashboard.group.database.InstalledPostgres;
 import org.failoverdashboard.group.database.MemberDatabase;
 import org.failoverdashboard.group.database.PlacementQuery;
+import org.failoverdashboard.group.database.SuperuserLogin;
 import org.failoverdashboard.group.domain.DatabaseStatus.Role;
 import org.failoverdashboard.group.domain.Epoch;
 import org.failoverdashboard.group.domain.GroupDescriber;
@@ -56,6 +58,14 @@ public final class GroupMember implements AutoCloseable {
 
     /** Stores the secrets, and returns when the instance uses them. */
     void install(InstallationSecrets secrets);
+
+    /**
+     * Returns why the instance could not run a failover, such as "does not respond". Must not
+     * block.
+     */
+    default Optional<String> problem() {
+      return Optional.empty();
+    }
   }
 
   @FunctionalInterface
@@ -217,8 +227,8 @@ public final class GroupMember implements AutoCloseable {
     placement =
         shared.database().role() == Role.PRIMARY
             ? PlacementQuery.read(
-                MemberDatabase.dataSource(
-                    postgres, postgres.port(), ControlDatabaseRoles.DATABASE, STOP_TIMEOUT))
+                new SuperuserLogin(postgres)
+                    .dataSource(postgres.port(), ControlDatabaseRoles.DATABASE, STOP_TIMEOUT))
             : null;
   }
 

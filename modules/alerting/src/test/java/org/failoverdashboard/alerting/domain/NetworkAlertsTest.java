@@ -77,7 +77,8 @@ class NetworkAlertsTest {
         List.of(),
         List.of(),
         Optional.of(
-            new GroupStatus(Fleets.START_TIME, tolerant, "", List.of(warnings), 1, 15, List.of())));
+            new GroupStatus(
+                Fleets.START_TIME, tolerant, "", List.of(warnings), 1, 15, List.of(), true)));
   }
 
   private static NetworkFacts peerView(

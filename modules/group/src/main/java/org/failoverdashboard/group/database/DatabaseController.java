@@ -152,10 +152,7 @@ public final class DatabaseController {
       database.announce(newTimeline);
     }
     publish(number, Role.CATCHING_UP, 0);
-    database.follow(
-        Rebuild.conninfo(replicationPort, shared.id())
-            + " password="
-            + database.settings().password());
+    database.follow(database.login().conninfo(replicationPort, shared.id()));
     Stagnation replay = new Stagnation(time);
     while (!shared.await(() -> !isCurrent(number), CHECK_INTERVAL)) {
       long lsn = database.replayLsn();

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
-import javax.sql.DataSource;
 import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
@@ -22,7 +21,6 @@ import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.group.domain.DatabaseStatus;
 import org.failoverdashboard.group.domain.Position;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * A member's PostgreSQL, which listens only on loopback. One thread uses it, but any may {@link
@@ -262,24 +260,13 @@ public final class MemberDatabase {
 
   private Connection session() throws SQLException {
     if (session == null) {
-      session =
-          dataSource(settings(), server.port(), "postgres", STATEMENT_TIMEOUT).getConnection();
+      session = login().dataSource(server.port(), "postgres", STATEMENT_TIMEOUT).getConnection();
     }
     return session;
   }
 
-  /** Connects as the superuser, whose commits do not wait for a standby. */
-  public static DataSource dataSource(
-      PostgresSettings settings, int port, String database, Duration timeout) {
-    PGSimpleDataSource source = new PGSimpleDataSource();
-    source.setUrl(
-        "jdbc:postgresql://127.0.0.1:%d/%s?sslmode=disable&gssEncMode=disable"
-            .formatted(port, database));
-    source.setUser(settings.superuser());
-    source.setPassword(settings.password());
-    source.setOptions("-c synchronous_commit=local");
-    source.setSocketTimeout((int) timeout.toSeconds());
-    return source;
+  SuperuserLogin login() {
+    return new SuperuserLogin(settings());
   }
 
   private void closeSession() {

@@ -41,11 +41,6 @@ record Rebuild(
   /** Only a member's id counts as a synchronous standby. */
   private static final String APPLICATION_NAME = "rebuild";
 
-  static String conninfo(int port, String applicationName) {
-    return "host=127.0.0.1 port=%d user=postgres sslmode=disable gssencmode=disable application_name=%s"
-        .formatted(port, applicationName);
-  }
-
   /** Completes or discards a rebuild that a crash interrupted. */
   static void cleanUp(Path data) throws IOException {
     if (Files.exists(sibling(data, "complete"))) {
@@ -74,7 +69,7 @@ record Rebuild(
             "--checkpoint=fast",
             "--no-manifest",
             "--pgdata=" + emptyStaging(),
-            "--dbname=" + conninfo(primaryPort, APPLICATION_NAME));
+            "--dbname=" + database.login().conninfo(primaryPort, APPLICATION_NAME));
         verify();
         LOG.log(Level.INFO, "The control database was copied from the primary.");
       }
@@ -100,7 +95,7 @@ record Rebuild(
           program("pg_rewind"),
           "--no-ensure-shutdown",
           "--target-pgdata=" + staging(),
-          "--source-server=" + conninfo(primaryPort, APPLICATION_NAME));
+          "--source-server=" + database.login().conninfo(primaryPort, APPLICATION_NAME));
       verify();
       LOG.log(Level.INFO, "The control database was rewound.");
       return true;
@@ -144,8 +139,7 @@ record Rebuild(
             TimeUnit.MILLISECONDS);
     try (canceler) {
       staged.attach(epoch);
-      staged.startFollowing(
-          conninfo(primaryPort, APPLICATION_NAME) + " password=" + own.password());
+      staged.startFollowing(database.login().conninfo(primaryPort, APPLICATION_NAME));
       Stagnation replay = new Stagnation(time);
       while (staged.markedEpoch() != epoch) {
         if (replay.observe(staged.replayLsn()).compareTo(PROGRESS_TIMEOUT) > 0) {
@@ -164,7 +158,7 @@ record Rebuild(
         ChildProcess.start(
             settings().user(),
             List.of(command),
-            Map.of("PGPASSWORD", settings().password(), "LC_ALL", "C"),
+            Map.of("LC_ALL", "C"),
             Path.of("/"),
             settings().log());
     while (!process.awaitExit(POLL_INTERVAL)) {
@@ -183,7 +177,7 @@ record Rebuild(
   }
 
   private DataSource primary() {
-    return MemberDatabase.dataSource(settings(), primaryPort, "postgres", Duration.ofMinutes(1));
+    return database.login().dataSource(primaryPort, "postgres", Duration.ofMinutes(1));
   }
 
   private Path emptyStaging() throws IOException {

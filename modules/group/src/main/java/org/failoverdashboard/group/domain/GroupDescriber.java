@@ -25,7 +25,8 @@ public final class GroupDescriber {
         warnings(view),
         state.epoch().number(),
         state.postgresVersion(),
-        members);
+        members,
+        view.hasWritablePrimary());
   }
 
   private static String summary(GroupView view, List<GroupMemberStatus> members) {
@@ -100,7 +101,11 @@ public final class GroupDescriber {
         epoch.voters().contains(member.id()),
         lag,
         heartbeat == null ? "" : heartbeat.installation().version(),
-        heartbeat == null ? "" : heartbeat.database().error());
+        heartbeat == null ? "" : heartbeat.database().error(),
+        view.toleratesLoss(),
+        List.of(),
+        null,
+        null);
   }
 
   private static GroupMemberRole role(DatabaseStatus database, Epoch epoch) {

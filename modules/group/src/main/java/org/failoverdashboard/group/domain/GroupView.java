@@ -44,6 +44,12 @@ public record GroupView(GroupState state, Map<String, Heartbeat> heartbeats) {
     return allStream() && allVoteInRaft() && state.epoch().formerVoters().equals(state.memberIds());
   }
 
+  /** Whether every member responds, and none runs release 0.2.0. */
+  public boolean allAreUpgraded() {
+    return heartbeats.keySet().containsAll(state.memberIds())
+        && heartbeats.values().stream().allMatch(it -> it.protocol() >= Heartbeat.PROTOCOL);
+  }
+
   public boolean allKnowState() {
     return heartbeats.keySet().containsAll(state.memberIds())
         && heartbeats.values().stream().allMatch(it -> it.revision() >= state.revision());

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision of the group state that it has stored
  * @param suspectedEpoch the epoch whose primary it considers failed; otherwise 0
  * @param placement only from the primary
+ * @param protocol 0 from release 0.2.0
  */
 public record Heartbeat(
     long revision,
@@ -20,7 +21,11 @@ public record Heartbeat(
     List<String> raftVoters,
     List<String> keys,
     Installation installation,
-    @Nullable Placement placement) {
+    @Nullable Placement placement,
+    int protocol) {
+
+  static final int PROTOCOL = 1;
+
   /**
    * @param digests by setting, for those that must be equal on all members
    */

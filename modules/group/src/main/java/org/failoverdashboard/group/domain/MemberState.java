@@ -140,7 +140,8 @@ public final class MemberState {
         own.raftVoters(),
         own.keys(),
         own.installation(),
-        own.placement());
+        own.placement(),
+        Heartbeat.PROTOCOL);
   }
 
   private boolean suspects(Epoch epoch) {

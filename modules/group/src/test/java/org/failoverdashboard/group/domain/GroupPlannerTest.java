@@ -146,7 +146,8 @@ class GroupPlannerTest {
                 ALL,
                 List.of(id),
                 new Heartbeat.Installation("1", digests.getOrDefault(id, Map.of())),
-                placement)));
+                placement,
+                Heartbeat.PROTOCOL)));
     return new GroupView(state, heartbeats);
   }
 

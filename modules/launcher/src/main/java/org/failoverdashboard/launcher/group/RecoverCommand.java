@@ -15,6 +15,7 @@ import org.failoverdashboard.group.GroupFiles;
 import org.failoverdashboard.group.JoinToken;
 import org.failoverdashboard.group.database.InstalledPostgres;
 import org.failoverdashboard.group.database.MemberDatabase;
+import org.failoverdashboard.group.database.SuperuserLogin;
 import org.failoverdashboard.group.domain.Member;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
@@ -75,8 +76,8 @@ final class RecoverCommand extends EnrollCommand {
       database.detach();
       transfer =
           GroupTransfer.backUp(
-              MemberDatabase.dataSource(
-                  postgres, postgres.port(), ControlDatabaseRoles.DATABASE, Duration.ZERO),
+              new SuperuserLogin(postgres)
+                  .dataSource(postgres.port(), ControlDatabaseRoles.DATABASE, Duration.ZERO),
               settings,
               context);
     } finally {

@@ -57,6 +57,7 @@ final class GroupStatusFile implements GroupMonitor {
         List.of(),
         0,
         0,
-        List.of());
+        List.of(),
+        false);
   }
 }
