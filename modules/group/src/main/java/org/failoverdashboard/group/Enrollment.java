@@ -62,6 +62,9 @@ public record Enrollment(
     InstallationSecrets secrets = InstallationSecrets.in(dataDirectory);
     MemberDatabase.create(
         MemberDatabase.settings(staging().postgres(), postgres, secrets), secrets, time, load);
+    if (GroupFiles.in(dataDirectory).exists()) {
+      Retirement.inherit(GroupFiles.in(dataDirectory), staging());
+    }
     JoinToken token = JoinToken.generate(address, postgres.version(), keys);
     finish(
         self,

@@ -42,6 +42,14 @@ public record GroupFiles(Path root) {
     return root.resolve("key.p12");
   }
 
+  Path predecessors() {
+    return root.resolve("predecessors");
+  }
+
+  Path retired() {
+    return root.resolve("retired");
+  }
+
   /** Returns this member as it joined. */
   public Member self() throws IOException {
     return Json.read(Files.readString(root.resolve("member.json")), Member.class);

@@ -5,6 +5,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,16 +20,20 @@ import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.embedded.ServerRestarter;
+import org.failoverdashboard.group.database.CommitProbe;
 import org.failoverdashboard.group.database.DatabaseController;
 import org.failoverdashboard.group.database.InstalledPostgres;
 import org.failoverdashboard.group.database.MemberDatabase;
+import org.failoverdashboard.group.database.MemberDisk;
 import org.failoverdashboard.group.database.PlacementQuery;
 import org.failoverdashboard.group.database.SuperuserLogin;
+import org.failoverdashboard.group.database.Upkeep;
 import org.failoverdashboard.group.domain.DatabaseStatus.Role;
 import org.failoverdashboard.group.domain.Epoch;
 import org.failoverdashboard.group.domain.GroupDescriber;
 import org.failoverdashboard.group.domain.GroupState;
 import org.failoverdashboard.group.domain.GroupView;
+import org.failoverdashboard.group.domain.Health;
 import org.failoverdashboard.group.domain.Heartbeat;
 import org.failoverdashboard.group.domain.Invitation;
 import org.failoverdashboard.group.domain.Member;
@@ -47,7 +52,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupMember implements AutoCloseable {
   private static final Logger LOG = System.getLogger(GroupMember.class.getName());
-  private static final Duration TICK = Duration.ofMillis(100);
+
+  /** A disk that has just recovered may fail again. */
+  private static final Duration DISK_RECOVERY_TIME = Duration.ofSeconds(30);
+
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(8);
 
   /** The Failover Dashboard instance on the same host. */
@@ -68,11 +76,6 @@ public final class GroupMember implements AutoCloseable {
     }
   }
 
-  @FunctionalInterface
-  private interface Task {
-    void run() throws IOException, SQLException, InterruptedException;
-  }
-
   private final GroupFiles files;
   private final Instance instance;
   private final Time time;
@@ -83,6 +86,11 @@ public final class GroupMember implements AutoCloseable {
   private final PostgresSettings postgres;
   private final DatabaseController controller;
   private final Thread controllerThread;
+  private final String name;
+  private final MemberTasks tasks;
+  private final MemberDisk disk;
+  private final CommitProbe commits;
+  private final Upkeep upkeep;
   private final RedisServer redis;
   private final ServerRestarter restarter = new ServerRestarter();
   private final Tunnels tunnels = new Tunnels();
@@ -91,8 +99,9 @@ public final class GroupMember implements AutoCloseable {
   private final Listener replicationListener = Listener.onLoopback();
   private final Listener redisListener = Listener.onLoopback();
   private volatile Heartbeat.@Nullable Placement placement;
-  private volatile boolean stopped;
+  private volatile long diskFitNanos;
   private final Stagnation summary;
+  private boolean withdrawn;
   private String loggedSummary = "";
 
   public GroupMember(GroupFiles files, InstalledPostgres programs, Instance instance, Time time)
@@ -106,7 +115,13 @@ public final class GroupMember implements AutoCloseable {
     coordinator = new Coordinator(files, shared, keys, time);
     heartbeats = new Heartbeats(shared, keys, time);
     postgres = MemberDatabase.settings(files.postgres(), programs, instance.secrets());
-    controller = new DatabaseController(shared, postgres, replicationListener.port(), time);
+    name = files.self().name();
+    tasks = new MemberTasks(shared, time);
+    disk = new MemberDisk(files.root(), shared, time);
+    diskFitNanos = time.nanoTime();
+    commits = new CommitProbe(shared, postgres, databaseListener.port(), time);
+    upkeep = new Upkeep(name, postgres, programs, shared);
+    controller = new DatabaseController(shared, postgres, disk, replicationListener.port(), time);
     controllerThread =
         Thread.ofPlatform().daemon().name("control-database").unstarted(controller::run);
     redis =
@@ -122,6 +137,10 @@ public final class GroupMember implements AutoCloseable {
 
   /** Returns without waiting for a primary. */
   public void start() throws IOException {
+    disk.restorePositions();
+    Retirement retirement = new Retirement(files, shared);
+    retirement.restore();
+    withdrawIfDismissed();
     coordinator.startRaft();
     redis.start();
     restarter.watch(
@@ -137,20 +156,26 @@ public final class GroupMember implements AutoCloseable {
             coordinator,
             heartbeats,
             router,
+            retirement,
             instance,
             databaseListener.port(),
             time));
     controllerThread.start();
-    afterEachChange("coordinate", coordinator::step);
-    afterEachChange(
+    tasks.afterEachChange("coordinate", coordinator::step);
+    tasks.afterEachChange(
         "connections",
         () -> {
           tunnels.closeForbidden();
           heartbeats.subscribeToNewMembers();
+          withdrawIfDismissed();
         });
-    every(Duration.ofMillis(500), "status", this::writeStatus);
-    every(Duration.ofSeconds(1), "renew-key", this::renewKey);
-    every(Duration.ofSeconds(15), "placement", this::readPlacement);
+    tasks.every(Duration.ofMillis(500), "status", this::writeStatus);
+    tasks.every(Duration.ofSeconds(1), "renew-key", this::renewKey);
+    tasks.every(Duration.ofSeconds(15), "placement", this::readPlacement);
+    tasks.every(Duration.ofMillis(500), "test-commits", commits::probe);
+    tasks.every(Duration.ofSeconds(1), "store-positions", disk::storePositions);
+    tasks.every(Duration.ofSeconds(10), "upkeep", upkeep::run);
+    tasks.every(Duration.ofSeconds(1), "retire-former-members", retirement::notifyFormerMembers);
   }
 
   /** Returns the settings with which a client on this host reaches the control primary. */
@@ -182,7 +207,38 @@ public final class GroupMember implements AutoCloseable {
         coordinator.voters(),
         keys.fingerprints(),
         instance.installation(),
-        placement);
+        placement,
+        health());
+  }
+
+  private Health health() {
+    List<String> problems = new ArrayList<>();
+    disk.problem()
+        .ifPresent(it -> {
+          diskFitNanos = time.nanoTime() + DISK_RECOVERY_TIME.toNanos();
+          problems.add("The disk of %s %s.".formatted(name, it));
+        });
+    upkeep.problem().ifPresent(problems::add);
+    instance.problem().ifPresent(it -> problems.add("The instance on %s %s.".formatted(name, it)));
+    if (!redis.isRunning()) {
+      problems.add("Redis does not run on %s; see the log there.".formatted(name));
+    }
+    problems.addAll(heartbeats.duplicates());
+    return new Health(
+        time.nanoTime() - diskFitNanos >= 0 && !controller.failsRepeatedlyAsPrimary(),
+        commits.result(),
+        disk.freeBytes(),
+        shared.dismissal().isEmpty() ? problems : List.of(shared.dismissal()),
+        upkeep.warnings());
+  }
+
+  /** The instance goes on, and shows the reason. */
+  private void withdrawIfDismissed() throws IOException {
+    if (!withdrawn && !shared.dismissal().isEmpty()) {
+      withdrawn = true;
+      controller.stop();
+      coordinator.close();
+    }
   }
 
   private void store(GroupState state) {
@@ -196,7 +252,10 @@ public final class GroupMember implements AutoCloseable {
               + epoch.number()
               + ": "
               + switch (epoch.phase()) {
-                case ELECTION -> "electing the control primary.";
+                case ELECTION ->
+                    state.slowPrimaries().equals(shared.state().slowPrimaries())
+                        ? "electing the control primary."
+                        : "replacing the control primary, because its commits fail or are too slow.";
                 case PROMOTION -> "promoting " + primary + ".";
                 case CONFIRMED -> primary + " is the control primary.";
               });
@@ -232,48 +291,6 @@ public final class GroupMember implements AutoCloseable {
             : null;
   }
 
-  private void afterEachChange(String name, Task task) {
-    repeat(
-        name,
-        () -> {
-          long observed = shared.changes();
-          task.run();
-          shared.awaitChange(observed, TICK);
-        });
-  }
-
-  private void every(Duration interval, String name, Task task) {
-    repeat(
-        name,
-        () -> {
-          task.run();
-          time.sleep(interval);
-        });
-  }
-
-  private void repeat(String name, Task task) {
-    Thread.ofPlatform()
-        .daemon()
-        .name(name)
-        .start(() -> {
-          boolean failing = false;
-          while (!stopped) {
-            try {
-              time.sleep(failing ? Duration.ofSeconds(1) : Duration.ZERO);
-              task.run();
-              failing = false;
-            } catch (IOException | SQLException | RuntimeException e) {
-              LOG.log(
-                  failing || stopped ? Level.DEBUG : Level.WARNING,
-                  "The task %s failed and will be retried: %s".formatted(name, e.getMessage()));
-              failing = true;
-            } catch (InterruptedException _) {
-              return;
-            }
-          }
-        });
-  }
-
   /**
    * Stops in order. A primary first sends all its WAL, and stays in Raft until its successor is
    * elected.
@@ -294,7 +311,7 @@ public final class GroupMember implements AutoCloseable {
 
   /** Stops without notice to the other members. */
   public void kill() {
-    stopped = true;
+    tasks.stop();
     heartbeats.stop();
     List.of(peerListener, databaseListener, replicationListener, redisListener)
         .forEach(Listener::close);

@@ -31,6 +31,7 @@ record RequestHandler(
     Coordinator coordinator,
     Heartbeats heartbeats,
     PrimaryRouter router,
+    Retirement retirement,
     GroupMember.Instance instance,
     int databasePort,
     Time time)
@@ -39,7 +40,13 @@ record RequestHandler(
 
   @Override
   public void serve(Socket socket) throws IOException, InterruptedException {
-    Channel channel = Channel.accept(socket, keys);
+    Channel channel;
+    try {
+      channel = Channel.accept(socket, keys);
+    } catch (IOException e) {
+      retirement.onFailedHandshake();
+      throw e;
+    }
     Request request = channel.read(Request.class);
     String argument = channel.read(JsonNode.class).toString();
     String peer = shared.state().memberWithKey(channel.peerKey()).map(Member::id).orElse("");
@@ -51,7 +58,7 @@ record RequestHandler(
     try {
       switch (request) {
         case JOIN -> channel.respond(admit(Json.read(argument, Enrollment.Application.class)));
-        case HEARTBEATS -> heartbeats.send(channel, peer);
+        case HEARTBEATS -> heartbeats.send(channel, peer, Json.read(argument, String.class));
         case VIEW -> channel.respond(new GroupClient.LocalView(shared.view(), databasePort));
         case PROPOSE -> channel.respond(coordinator.propose(Json.read(argument, GroupState.class)));
         case COMMIT -> channel.respond(coordinator.commit(Json.read(argument, GroupState.class)));
@@ -59,8 +66,12 @@ record RequestHandler(
           instance.install(Json.read(argument, InstallationSecrets.class));
           channel.respond(true);
         }
+        case RETIRE -> {
+          retirement.accept(shared.state().member(peer).orElseThrow());
+          channel.respond(true);
+        }
         case DATABASE, REPLICATION, REDIS ->
-            router.serve(channel, request, Json.read(argument, Long.class), peer);
+            router.serve(channel, request, PrimaryRouter.Ticket.parse(argument), peer);
       }
     } catch (GroupException | EmbeddedServerException refusal) {
       channel.refuse(String.valueOf(refusal.getMessage()));

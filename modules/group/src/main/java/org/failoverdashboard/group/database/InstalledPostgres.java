@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -25,7 +26,7 @@ public record InstalledPostgres(Path home, int version) {
   private static final int NEWEST_VERSION = 30;
   private static final List<String> PROGRAMS =
       List.of("postgres", "initdb", "pg_basebackup", "pg_rewind");
-  private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) (\\d+)");
+  private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) ((\\d+).*)");
 
   /**
    * @param configured the only place to look, or empty for the usual places of packages
@@ -76,23 +77,38 @@ public record InstalledPostgres(Path home, int version) {
             ? Stream.concat(packaged, Stream.of("/usr"))
             : Stream.of(configured))
         .map(Path::of)
-        .filter(home ->
-            PROGRAMS.stream().allMatch(it -> Files.isExecutable(home.resolve("bin").resolve(it))))
-        .flatMap(home -> inspect(home.toAbsolutePath()).stream())
+        .flatMap(home ->
+            inspect(home)
+                .map(it ->
+                    new InstalledPostgres(home.toAbsolutePath(), Integer.parseInt(it.group(2))))
+                .stream())
         .sorted(Comparator.comparingInt(InstalledPostgres::version).reversed())
         .toList();
   }
 
-  private static Optional<InstalledPostgres> inspect(Path home) {
+  /**
+   * Returns what is installed now, in the form of server_version; empty if it cannot run this major
+   * version.
+   */
+  Optional<String> release() {
+    try {
+      return inspect(home)
+          .filter(it -> Integer.parseInt(it.group(2)) == version)
+          .map(it -> it.group(1));
+    } catch (UncheckedIOException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<MatchResult> inspect(Path home) {
+    if (!PROGRAMS.stream().allMatch(it -> Files.isExecutable(home.resolve("bin").resolve(it)))) {
+      return Optional.empty();
+    }
     try (BufferedReader output =
         new ProcessBuilder(home.resolve("bin/postgres").toString(), "--version")
             .start()
             .inputReader()) {
-      return VERSION
-          .matcher(output.readAllAsString())
-          .results()
-          .findFirst()
-          .map(it -> new InstalledPostgres(home, Integer.parseInt(it.group(1))));
+      return VERSION.matcher(output.readAllAsString()).results().findFirst();
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot run PostgreSQL in " + home, e);
     }

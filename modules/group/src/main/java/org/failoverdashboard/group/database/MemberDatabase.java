@@ -41,7 +41,7 @@ public final class MemberDatabase {
           // Commits wait until the promotion names the voters.
           Map.entry("synchronous_standby_names", "unassigned"),
           // No slots, so that an absent member cannot fill the disk.
-          Map.entry("wal_keep_size", "256MB"),
+          Map.entry("wal_keep_size", Upkeep.USUAL_WAL_MEGABYTES + "MB"),
           Map.entry("max_wal_size", "256MB"),
           Map.entry("wal_compression", "on"),
           Map.entry("wal_retrieve_retry_interval", "1s"),
@@ -115,6 +115,7 @@ public final class MemberDatabase {
   void start() throws IOException {
     closeSession();
     server.markDetached();
+    new TimelineHistory(settings()).repair();
     server.start();
   }
 
@@ -154,7 +155,14 @@ public final class MemberDatabase {
       }
       time.sleep(Duration.ofMillis(10));
     }
-    return new Position(markedEpoch(), replayLsn(), attachedEpoch());
+    long lsn = replayLsn();
+    TimelineHistory history = new TimelineHistory(settings());
+    if (history.hasUnreached(lsn)) {
+      stop();
+      history.setAsideUnreached(lsn);
+      return detach();
+    }
+    return new Position(markedEpoch(), lsn, attachedEpoch());
   }
 
   private boolean hasReplayedEverything() throws IOException, SQLException {
@@ -185,7 +193,8 @@ public final class MemberDatabase {
   }
 
   /** Promotes the server, inserts the epoch's marker row, and returns the LSN after it. */
-  long promote(long epoch, List<String> standbys) throws IOException, SQLException {
+  long promote(long epoch, Position reported, List<String> standbys)
+      throws IOException, SQLException {
     attach(epoch);
     AlterSystem.writeAndReload(
         session(),
@@ -194,8 +203,23 @@ public final class MemberDatabase {
     if (number("select pg_promote(true, 8)::int") == 0) {
       throw new IOException("The promotion did not finish. See " + settings().log());
     }
+    if (TimelineHistory.forkLsn(fork().historyLine()) < reported.lsn()) {
+      throw new IOException(
+          "The promotion ended before %s, which this member had reported. See %s"
+              .formatted(reported.describe(), settings().log()));
+    }
     Sql.update(session(), "insert into control_epoch values (?, now())", epoch);
+    return flushLsn();
+  }
+
+  long flushLsn() throws SQLException {
     return number("select pg_current_wal_flush_lsn() - '0/0'");
+  }
+
+  /** A session that waits for a standby does not notice that its client has gone. */
+  void terminateWaitingSessions() throws SQLException {
+    number(
+        "select count(pg_terminate_backend(pid)) from pg_stat_activity where wait_event = 'SyncRep'");
   }
 
   DatabaseStatus.Fork fork() throws IOException, SQLException {
@@ -215,7 +239,7 @@ public final class MemberDatabase {
     time.sleep(Duration.ofMillis(50));
   }
 
-  /** Fails if the disk is full or stalled. Returns the LSN after the write. */
+  /** Fails if the server hangs. Returns the LSN after the write. */
   long checkWrite(long epoch) throws SQLException {
     return number(
         "update control_epoch set checked_at = now() where epoch = ? returning pg_current_wal_lsn() - '0/0'",

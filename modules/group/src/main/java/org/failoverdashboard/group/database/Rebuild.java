@@ -34,6 +34,8 @@ import org.failoverdashboard.group.domain.Stagnation;
  */
 record Rebuild(
     MemberDatabase database, long epoch, int primaryPort, BooleanSupplier wanted, Time time) {
+  static final String SIZE_SQL = "select sum(pg_database_size(oid)) from pg_database";
+
   private static final Logger LOG = System.getLogger(Rebuild.class.getName());
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(15);
@@ -53,16 +55,37 @@ record Rebuild(
     FileOperations.remove(sibling(data, "rebuild"));
   }
 
-  void run(boolean mayRewind) throws IOException, SQLException, InterruptedException {
+  static long requiredMegabytes(long databaseBytes) {
+    return 300 + (databaseBytes >> 20);
+  }
+
+  /**
+   * Whether the primary has removed the WAL at this position. Fails unless the link carries large
+   * packets.
+   */
+  boolean isWalRemoved(long lsn) throws SQLException {
+    return query(
+            """
+            select (min(substr(name, 9)) > substr(pg_walfile_name('0/1'::pg_lsn + ?::numeric), 9))::int, ?::text
+            from pg_ls_waldir() where length(name) = 24
+            """,
+            lsn,
+            CommitProbe.PADDING)
+        == 1;
+  }
+
+  /**
+   * @param lastWriter the epoch that wrote the last record of the old data; 0 if it is unfit for a
+   *     rewind
+   */
+  void run(long lastWriter) throws IOException, SQLException, InterruptedException {
     Path data = settings().dataDirectory();
     database.stop();
     cleanUp(data);
     try {
       DiskSpace.require(
-          data,
-          300 + (query("select sum(pg_database_size(oid)) from pg_database") >> 20),
-          "Rebuilding the control database");
-      if (!(mayRewind && rewind())) {
+          data, requiredMegabytes(query(SIZE_SQL)), "Rebuilding the control database");
+      if (!rewind(lastWriter)) {
         FileOperations.remove(staging());
         execute(
             program("pg_basebackup"),
@@ -79,12 +102,12 @@ record Rebuild(
     }
   }
 
-  private boolean rewind() throws IOException, SQLException, InterruptedException {
+  private boolean rewind(long lastWriter) throws IOException, SQLException, InterruptedException {
     // pg_rewind trusts timeline numbers, which are unique only among the primary's own epochs.
     // It also transfers all retained WAL, so a small database is faster to copy.
     String suitable =
         "select count(*) from control_epoch where epoch = ? and (select sum(pg_database_size(oid)) from pg_database) > (select sum(size) from pg_ls_waldir())";
-    if (query(suitable, database.attachedEpoch()) == 0) {
+    if (query(suitable, lastWriter) == 0) {
       return false;
     }
     try {
@@ -158,7 +181,7 @@ record Rebuild(
         ChildProcess.start(
             settings().user(),
             List.of(command),
-            Map.of("LC_ALL", "C"),
+            Map.of("LC_ALL", "C", "PGOPTIONS", "-c wal_sender_timeout=1min"),
             Path.of("/"),
             settings().log());
     while (!process.awaitExit(POLL_INTERVAL)) {

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.failoverdashboard.common.GroupStatus;
 import org.failoverdashboard.common.GroupStatus.GroupMemberRole;
 import org.failoverdashboard.common.GroupStatus.GroupMemberStatus;
@@ -14,49 +15,42 @@ import org.failoverdashboard.common.GroupStatus.GroupMemberStatus;
 public final class GroupDescriber {
   private GroupDescriber() {}
 
-  public static GroupStatus describe(GroupView view, Instant now) {
+  public static GroupStatus describe(GroupView local, Instant now) {
+    GroupView view = local.combined();
     GroupState state = view.state();
-    List<GroupMemberStatus> members =
-        state.members().stream().map(it -> describe(it, view)).toList();
+    Protection protection = new Protection(view);
     return new GroupStatus(
         now,
-        view.toleratesLoss(),
-        summary(view, members),
+        protection.holds(),
+        summary(protection),
         warnings(view),
         state.epoch().number(),
         state.postgresVersion(),
-        members,
-        view.hasWritablePrimary());
+        state.members().stream().map(it -> describe(it, protection)).toList(),
+        protection.isAvailable());
   }
 
-  private static String summary(GroupView view, List<GroupMemberStatus> members) {
-    if (view.toleratesLoss()) {
-      return "Protected: the group survives the loss of any one member.";
+  private static String summary(Protection protection) {
+    GroupView view = protection.view();
+    if (!view.dismissal().isEmpty()) {
+      return "Unavailable: " + view.dismissal();
     }
-    String advice = members.stream().map(GroupDescriber::advice).collect(Collectors.joining());
-    if (!view.hasWritablePrimary()) {
-      return "Unavailable: this member reaches no control primary that can commit." + advice;
+    if (protection.holds()) {
+      return view.allAreUpgraded()
+          ? "Protected: the group survives the loss of any one member."
+          : "Protected as far as is known: all members stream, but those with release 0.2.0 report no other checks. Upgrade them.";
     }
-    if (members.size() < GroupState.SIZE) {
+    String causes = protection.causes().stream().map(it -> " " + it).collect(Collectors.joining());
+    if (!protection.isAvailable()) {
+      return "Unavailable: this member reaches no control primary that can commit." + causes;
+    }
+    int size = view.state().members().size();
+    if (size < GroupState.SIZE) {
       return "Not yet protected: the group has %d of 3 members.%s Add a member with failover group invite."
-          .formatted(members.size(), advice);
+          .formatted(size, causes);
     }
     return "Not protected: the group cannot survive another loss."
-        + (advice.isEmpty()
-            ? " A new member is not yet a voter. If this lasts, check that the port after each member's address is open too."
-            : advice);
-  }
-
-  private static String advice(GroupMemberStatus member) {
-    return switch (member.role()) {
-      case PRIMARY, STANDBY -> "";
-      case WAITING -> " %s is changing its role.".formatted(member.name());
-      case CATCHING_UP -> " %s is catching up.".formatted(member.name());
-      case FAILED -> " PostgreSQL has failed on %s; see its error.".formatted(member.name());
-      case UNRESPONSIVE ->
-          " %s does not respond at %s; start it or replace it."
-              .formatted(member.name(), member.address());
-    };
+        + (causes.isEmpty() ? " A new member is not yet a voter." : causes);
   }
 
   private static List<String> warnings(GroupView view) {
@@ -80,10 +74,13 @@ public final class GroupDescriber {
         .forEach(name ->
             warnings.add(
                 name + " differs between the members. Set the same value on all of them."));
+    view.state().memberIds().forEach(it -> warnings.addAll(view.health(it).warnings()));
     return warnings;
   }
 
-  private static GroupMemberStatus describe(Member member, GroupView view) {
+  private static GroupMemberStatus describe(Member member, Protection protection) {
+    GroupView view = protection.view();
+    Health health = view.health(member.id());
     Epoch epoch = view.state().epoch();
     Heartbeat heartbeat = view.heartbeats().get(member.id());
     Heartbeat primary = view.heartbeats().get(epoch.primary());
@@ -102,10 +99,11 @@ public final class GroupDescriber {
         lag,
         heartbeat == null ? "" : heartbeat.installation().version(),
         heartbeat == null ? "" : heartbeat.database().error(),
-        view.toleratesLoss(),
-        List.of(),
-        null,
-        null);
+        protection.survivesLossOf(member),
+        Stream.concat(protection.problems(member).stream(), protection.brokenLinks(member).stream())
+            .toList(),
+        health.freeBytes(),
+        health.commits().millis());
   }
 
   private static GroupMemberRole role(DatabaseStatus database, Epoch epoch) {

@@ -5,7 +5,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.failoverdashboard.group.domain.DatabaseStatus.Role;
 
 /** Decides the next change of the group state. The Raft leader proposes it. */
@@ -14,6 +15,11 @@ public final class GroupPlanner {
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Duration PLACEMENT_DELAY = Duration.ofMinutes(10);
+
+  /** For a report that could make a better member eligible. */
+  private static final Duration LONG_REPORT_TIMEOUT = Duration.ofSeconds(6);
+
+  private static final Duration SLOW_PRIMARY_HOLD = Duration.ofMinutes(3);
 
   private GroupPlanner() {}
 
@@ -31,6 +37,14 @@ public final class GroupPlanner {
     if (hasPrimaryFailed(view)) {
       return Optional.of(state.with(epoch.next()));
     }
+    if (isPrimaryTooSlow(view.combined(), stateAge)) {
+      return Optional.of(
+          state.with(
+              epoch.next(),
+              Stream.concat(state.slowPrimaries().stream(), Stream.of(epoch.primary()))
+                  .distinct()
+                  .toList()));
+    }
     if (epoch.phase() == Epoch.Phase.PROMOTION) {
       return view.has(epoch.primary(), Role.PRIMARY)
           ? Optional.of(state.with(epoch.confirm()))
@@ -42,6 +56,11 @@ public final class GroupPlanner {
     List<Member> renewed = state.members().stream().map(it -> withAnnouncedKeys(it, view)).toList();
     if (!renewed.equals(state.members())) {
       return Optional.of(state.with(renewed, state.invitation()));
+    }
+    if (!state.slowPrimaries().isEmpty()
+        && stateAge.compareTo(SLOW_PRIMARY_HOLD) >= 0
+        && view.health(epoch.primary()).commits().are(TimedCheck.Result.PASSING, epoch)) {
+      return Optional.of(state.with(epoch, List.of()));
     }
     return betterPrimary(view)
         .filter(_ -> misplacedFor.compareTo(PLACEMENT_DELAY) >= 0)
@@ -55,13 +74,13 @@ public final class GroupPlanner {
     Heartbeat.Placement placement = primary == null ? null : primary.placement();
     if (placement == null
         || placement.busy()
-        || !view.toleratesLoss()
+        || !new Protection(view).holds()
         || state.switchoverTarget() != null) {
       return Optional.empty();
     }
     int currentCost = placement.cost(state.primary().orElseThrow());
     return state.members().stream()
-        .filter(it -> placement.cost(it) < currentCost)
+        .filter(it -> placement.cost(it) < currentCost && isPreferred(it.id(), view))
         .min(Comparator.comparingInt(placement::cost))
         .map(Member::id);
   }
@@ -77,31 +96,57 @@ public final class GroupPlanner {
     return suspecting.contains(epoch.primary()) || Epoch.isMajority(suspecting, epoch.voters());
   }
 
+  /**
+   * Unless the primary's own checks explain the delay, each member is tried only once until commits
+   * are quick again.
+   */
+  private static boolean isPrimaryTooSlow(GroupView view, Duration stateAge) {
+    if (!view.commitsFail() || !view.canReplacePrimary()) {
+      return false;
+    }
+    GroupState state = view.state();
+    String primary = state.epoch().primary();
+    if (!view.health(primary).fit()) {
+      return true;
+    }
+    boolean bulkLoad =
+        state.memberIds().stream().anyMatch(it -> view.health(it).commits().bulkLoad());
+    List<String> tried = state.slowPrimaries();
+    return !bulkLoad
+        && (tried.isEmpty() || (tried.size() == 1 && stateAge.compareTo(SLOW_PRIMARY_HOLD) >= 0));
+  }
+
   private static Optional<Epoch> elect(GroupView view, Duration stateAge) {
     GroupState state = view.state();
     Epoch epoch = state.epoch();
-    Map<String, Position> reports = new TreeMap<>();
-    view.heartbeats()
-        .forEach((member, heartbeat) -> {
-          Position report = heartbeat.database().report();
-          if (report != null && view.has(member, Role.DETACHED)) {
-            reports.put(member, report);
-          }
-        });
+    Set<String> responsive = view.heartbeats().keySet();
+    // Only another member can know that the previous primary has lost WAL.
     boolean complete =
-        view.heartbeats().keySet().stream()
-            .allMatch(it -> reports.containsKey(it) || view.has(it, Role.UNAVAILABLE));
-    if (!complete && stateAge.compareTo(REPORT_TIMEOUT) < 0) {
-      return Optional.empty();
-    }
+        Epoch.isMajority(responsive, epoch.voters())
+            && responsive.stream()
+                .allMatch(it -> view.has(it, Role.DETACHED) || view.has(it, Role.UNAVAILABLE));
+    KnownWal known = view.knownWal();
+    Map<String, Position> reports = view.reports();
+    reports.entrySet().removeIf(it -> known.hasShrunk(it.getKey(), it.getValue()));
     return reports.entrySet().stream()
-        .filter(it -> epoch.canElect(it.getKey(), reports))
+        .filter(it -> epoch.canElect(it.getKey(), reports, complete))
         .max(
             Comparator.comparing((Map.Entry<String, Position> it) ->
                     it.getKey().equals(state.switchoverTarget()))
                 .thenComparing(it -> !it.getKey().equals(state.failedPrimary()))
+                .thenComparing(it -> view.health(it.getKey()).fit())
+                .thenComparing(it -> isPreferred(it.getKey(), view))
                 .thenComparing(Map.Entry::getValue, Position.RANK))
+        .filter(it ->
+            complete
+                || stateAge.compareTo(
+                        isPreferred(it.getKey(), view) ? REPORT_TIMEOUT : LONG_REPORT_TIMEOUT)
+                    >= 0)
         .map(it -> epoch.elect(it.getKey(), it.getValue()));
+  }
+
+  private static boolean isPreferred(String member, GroupView view) {
+    return view.health(member).fit() && !view.state().slowPrimaries().contains(member);
   }
 
   private static Member withAnnouncedKeys(Member member, GroupView view) {

@@ -2,6 +2,7 @@ package org.failoverdashboard.group.domain;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param switchoverTarget the member for which the primary should stop
  * @param failedPrimary an elected member that never committed; others are preferred to it
+ * @param slowPrimaries members that were recently replaced because commits took too long
  */
 public record GroupState(
     long revision,
@@ -22,12 +24,26 @@ public record GroupState(
     Epoch epoch,
     @Nullable String switchoverTarget,
     @Nullable String failedPrimary,
-    @Nullable Invitation invitation) {
+    @Nullable Invitation invitation,
+    List<String> slowPrimaries) {
   public static final int SIZE = 3;
+
+  /** Release 0.2.0 omits the slow primaries. */
+  public GroupState {
+    slowPrimaries = Objects.requireNonNullElse(slowPrimaries, List.of());
+  }
 
   public static GroupState first(UUID id, int postgresVersion, Member member) {
     return new GroupState(
-        1, id, postgresVersion, List.of(member), Epoch.first(member.id()), null, null, null);
+        1,
+        id,
+        postgresVersion,
+        List.of(member),
+        Epoch.first(member.id()),
+        null,
+        null,
+        null,
+        List.of());
   }
 
   public Optional<Member> member(String memberId) {
@@ -47,6 +63,10 @@ public record GroupState(
   }
 
   GroupState with(Epoch next) {
+    return with(next, slowPrimaries);
+  }
+
+  GroupState with(Epoch next, List<String> newSlowPrimaries) {
     boolean failed = !next.hasPrimary() && epoch.phase() == Epoch.Phase.PROMOTION;
     return new GroupState(
         revision + 1,
@@ -56,7 +76,8 @@ public record GroupState(
         next,
         next.hasPrimary() ? null : switchoverTarget,
         failed ? epoch.primary() : null,
-        invitation);
+        invitation,
+        newSlowPrimaries);
   }
 
   GroupState with(List<Member> newMembers, @Nullable Invitation newInvitation) {
@@ -68,12 +89,21 @@ public record GroupState(
         epoch,
         switchoverTarget,
         failedPrimary,
-        newInvitation);
+        newInvitation,
+        slowPrimaries);
   }
 
   GroupState switchingTo(String member) {
     return new GroupState(
-        revision + 1, id, postgresVersion, members, epoch, member, failedPrimary, invitation);
+        revision + 1,
+        id,
+        postgresVersion,
+        members,
+        epoch,
+        member,
+        failedPrimary,
+        invitation,
+        slowPrimaries);
   }
 
   /** Replaces any earlier token. */

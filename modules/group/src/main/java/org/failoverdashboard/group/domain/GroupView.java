@@ -1,15 +1,96 @@
 package org.failoverdashboard.group.domain;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.failoverdashboard.group.domain.DatabaseStatus.Role;
 
 /**
  * What one member knows.
  *
  * @param heartbeats of the responsive members, including this one, by id
+ * @param relayed the heartbeats that it receives only through the third member
+ * @param dismissal why this process no longer takes part in the group; otherwise empty
  */
-public record GroupView(GroupState state, Map<String, Heartbeat> heartbeats) {
+public record GroupView(
+    GroupState state,
+    Map<String, Heartbeat> heartbeats,
+    Map<String, Heartbeat> relayed,
+    String dismissal) {
+
+  /** A command may ask a member that still runs release 0.2.0. */
+  public GroupView {
+    relayed = Objects.requireNonNullElse(relayed, Map.of());
+    dismissal = Objects.requireNonNullElse(dismissal, "");
+  }
+
+  /** Returns the view that all members share, even if one link is broken. */
+  GroupView combined() {
+    Map<String, Heartbeat> all = new HashMap<>(relayed);
+    all.putAll(heartbeats);
+    return new GroupView(state, all, Map.of(), dismissal);
+  }
+
+  Health health(String member) {
+    Heartbeat heartbeat = heartbeats.get(member);
+    return heartbeat == null ? Health.UNKNOWN : heartbeat.health();
+  }
+
+  KnownWal knownWal() {
+    KnownWal known = KnownWal.NONE;
+    for (Heartbeat heartbeat : heartbeats.values()) {
+      known = known.merge(heartbeat.highestPositions());
+    }
+    return known;
+  }
+
+  /** Returns the positions of the detached members. */
+  Map<String, Position> reports() {
+    Map<String, Position> reports = new TreeMap<>();
+    heartbeats.forEach((member, heartbeat) -> {
+      Position report = heartbeat.database().report();
+      if (report != null && has(member, Role.DETACHED)) {
+        reports.put(member, report);
+      }
+    });
+    return reports;
+  }
+
+  /** Whether the test commits of a majority have failed or been late for some time. */
+  boolean commitsFail() {
+    return Epoch.isMajority(
+        state.memberIds().stream()
+            .filter(it -> health(it).commits().are(TimedCheck.Result.FAILING, state.epoch()))
+            .toList(),
+        state.epoch().voters());
+  }
+
+  /** Whether the others are two voters that hear each other, and both meet the condition. */
+  boolean othersOf(String member, Predicate<String> condition) {
+    List<String> others = state.memberIds().stream().filter(it -> !it.equals(member)).toList();
+    return others.size() == 2
+        && state.epoch().formerVoters().containsAll(others)
+        && others.stream().allMatch(condition)
+        && others.stream()
+            .map(heartbeats::get)
+            .allMatch(it ->
+                it != null
+                    && it.raftVoters().containsAll(others)
+                    && others.stream().noneMatch(it::misses));
+  }
+
+  /** Whether the standbys are fit to continue without the primary. */
+  public boolean canReplacePrimary() {
+    return othersOf(
+        state.epoch().primary(),
+        it ->
+            health(it).fit()
+                && (has(it, Role.STANDBY) || has(it, Role.CATCHING_UP) || has(it, Role.DETACHED)));
+  }
+
   public boolean has(String member, Role role) {
     Heartbeat heartbeat = heartbeats.get(member);
     return heartbeat != null && heartbeat.database().is(role, state.epoch());
@@ -39,7 +120,7 @@ public record GroupView(GroupState state, Map<String, Heartbeat> heartbeats) {
         .allMatch(it -> it != null && state.memberIds().containsAll(it.raftVoters()));
   }
 
-  /** Whether any two members could continue without the third. */
+  /** Whether all members stream and vote. {@link Protection} adds the results of their checks. */
   public boolean toleratesLoss() {
     return allStream() && allVoteInRaft() && state.epoch().formerVoters().equals(state.memberIds());
   }

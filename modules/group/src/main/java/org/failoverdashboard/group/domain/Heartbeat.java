@@ -2,6 +2,7 @@ package org.failoverdashboard.group.domain;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param revision of the group state that it has stored
  * @param suspectedEpoch the epoch whose primary it considers failed; otherwise 0
  * @param placement only from the primary
- * @param protocol 0 from release 0.2.0
+ * @param protocol 0 from release 0.2.0, which sends none of the following
+ * @param process changes with each start, and so differs on a copy of the host
+ * @param hears the members whose heartbeats it receives
+ * @param highestPositions what it knows of each member's WAL; only during an election
  */
 public record Heartbeat(
     long revision,
@@ -22,9 +26,28 @@ public record Heartbeat(
     List<String> keys,
     Installation installation,
     @Nullable Placement placement,
-    int protocol) {
+    int protocol,
+    String process,
+    List<String> hears,
+    Map<String, Position> highestPositions,
+    Health health) {
 
   static final int PROTOCOL = 1;
+
+  public Heartbeat {
+    process = Objects.requireNonNullElse(process, "");
+    hears = Objects.requireNonNullElse(hears, List.of());
+    highestPositions = Objects.requireNonNullElse(highestPositions, Map.of());
+    health = Objects.requireNonNullElse(health, Health.UNKNOWN);
+  }
+
+  boolean hasChecks() {
+    return protocol > 0;
+  }
+
+  public boolean misses(String member) {
+    return hasChecks() && !hears.contains(member);
+  }
 
   /**
    * @param digests by setting, for those that must be equal on all members

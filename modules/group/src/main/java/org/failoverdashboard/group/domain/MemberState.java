@@ -1,11 +1,12 @@
 package org.failoverdashboard.group.domain;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * heartbeats.
  */
 public final class MemberState {
-  private static final Duration HEARTBEAT_TIMEOUT = Duration.ofMillis(1_500);
+  public static final Duration HEARTBEAT_TIMEOUT = Duration.ofMillis(1_500);
 
   /** A new process needs longer for its first TLS connections. */
   private static final Duration STARTUP_GRACE = Duration.ofSeconds(5);
@@ -26,15 +27,14 @@ public final class MemberState {
   /** For a primary whose own thread is blocked, such as by a stalled disk. */
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(15);
 
-  /** The facts in a heartbeat that change rarely. */
+  /** The facts in a heartbeat that other parts of the member supply. */
   public record Details(
       boolean raftLeader,
       List<String> raftVoters,
       List<String> keys,
       Heartbeat.Installation installation,
-      Heartbeat.@Nullable Placement placement) {}
-
-  private record Received(Heartbeat heartbeat, long atNanos) {}
+      Heartbeat.@Nullable Placement placement,
+      Health health) {}
 
   private final String id;
   private final Consumer<GroupState> store;
@@ -42,7 +42,11 @@ public final class MemberState {
   private final Time time;
   private final long startNanos;
   private final Object storeLock = new Object();
-  private final Map<String, Received> received = new ConcurrentHashMap<>();
+  private final String process = UUID.randomUUID().toString();
+  private final Recent<Heartbeat> received;
+  private final Recent<Heartbeat> relayed;
+  private final AtomicReference<KnownWal> knownWal = new AtomicReference<>(KnownWal.NONE);
+  private volatile String dismissal = "";
   private volatile GroupState state;
   private volatile DatabaseStatus database = DatabaseStatus.of(0, Role.STARTING);
   private volatile long progressNanos;
@@ -64,6 +68,8 @@ public final class MemberState {
     this.store = store;
     this.details = details;
     this.time = time;
+    this.received = new Recent<>(time);
+    this.relayed = new Recent<>(time);
     this.startNanos = time.nanoTime();
     this.progressNanos = startNanos;
   }
@@ -96,12 +102,47 @@ public final class MemberState {
     signal();
   }
 
+  public String process() {
+    return process;
+  }
+
+  /** Returns the process that last answered at the member's address; empty if it is unknown. */
+  public String processOf(String member) {
+    return member.equals(id) ? process : received.last(member).map(Heartbeat::process).orElse("");
+  }
+
+  public KnownWal knownWal() {
+    return Objects.requireNonNull(knownWal.get());
+  }
+
+  /** Takes what this member knew before its restart. */
+  public void restore(KnownWal stored) {
+    knownWal.set(stored);
+  }
+
   public void receive(String member, Heartbeat heartbeat) {
-    received.put(member, new Received(heartbeat, time.nanoTime()));
+    knownWal.updateAndGet(it ->
+        it.merge(heartbeat.highestPositions()).observe(id, member, heartbeat.database(), epoch()));
+    received.put(member, heartbeat);
     signal();
   }
 
+  public void receiveRelayed(String member, Heartbeat heartbeat) {
+    relayed.put(member, heartbeat);
+  }
+
+  /** Ends the part of this process in the group. */
+  public void dismiss(String reason) {
+    dismissal = reason;
+    retire();
+  }
+
+  public String dismissal() {
+    return dismissal;
+  }
+
   public void publish(DatabaseStatus status) {
+    knownWal.updateAndGet(it -> it.observe(id, id, status, epoch()));
     progressNanos = time.nanoTime();
     if (!status.equals(database)) {
       database = status;
@@ -109,8 +150,8 @@ public final class MemberState {
     }
   }
 
-  public void resign(long epoch) {
-    resignedEpoch = epoch;
+  public synchronized void resign(long epoch) {
+    resignedEpoch = Math.max(resignedEpoch, epoch);
     signal();
   }
 
@@ -124,24 +165,29 @@ public final class MemberState {
   }
 
   public boolean hasHeard(String member, Duration within) {
-    Received last = received.get(member);
-    return member.equals(id) || (last != null && !isOlder(last.atNanos(), within));
+    return member.equals(id) || received.get(member, within).isPresent();
   }
 
   public Heartbeat heartbeat() {
+    // Read first, so that a report never goes out without the positions of its election.
+    DatabaseStatus status = database;
     GroupState current = state;
     Details own = details.get();
     long number = current.epoch().number();
     return new Heartbeat(
         current.revision(),
-        hasResigned(Long.MAX_VALUE) ? DatabaseStatus.of(number, Role.UNAVAILABLE) : database,
+        hasResigned(Long.MAX_VALUE) ? DatabaseStatus.of(number, Role.UNAVAILABLE) : status,
         suspects(current.epoch()) ? number : 0,
         own.raftLeader(),
         own.raftVoters(),
         own.keys(),
         own.installation(),
         own.placement(),
-        Heartbeat.PROTOCOL);
+        Heartbeat.PROTOCOL,
+        process,
+        current.memberIds().stream().filter(it -> hasHeard(it, HEARTBEAT_TIMEOUT)).toList(),
+        current.epoch().hasPrimary() ? Map.of() : knownWal().highest(),
+        own.health());
   }
 
   private boolean suspects(Epoch epoch) {
@@ -151,22 +197,19 @@ public final class MemberState {
     if (epoch.hasPrimary(id)) {
       return hasResigned(epoch.number()) || isOlder(progressNanos, STATUS_TIMEOUT);
     }
-    Received primary = received.get(epoch.primary());
-    return primary == null
-        ? isOlder(startNanos, STARTUP_GRACE)
-        : isOlder(primary.atNanos(), HEARTBEAT_TIMEOUT)
-            || primary.heartbeat().suspectedEpoch() == epoch.number();
+    return received
+        .last(epoch.primary())
+        .map(it ->
+            !hasHeard(epoch.primary(), HEARTBEAT_TIMEOUT) || it.suspectedEpoch() == epoch.number())
+        .orElseGet(() -> isOlder(startNanos, STARTUP_GRACE));
   }
 
   public GroupView view() {
     GroupState current = state;
-    Map<String, Heartbeat> heartbeats = new HashMap<>(Map.of(id, heartbeat()));
-    received.forEach((member, last) -> {
-      if (current.member(member).isPresent() && !isOlder(last.atNanos(), HEARTBEAT_TIMEOUT)) {
-        heartbeats.put(member, last.heartbeat());
-      }
-    });
-    return new GroupView(current, heartbeats);
+    Map<String, Heartbeat> heartbeats = received.getAll(current.memberIds(), HEARTBEAT_TIMEOUT);
+    heartbeats.put(id, heartbeat());
+    return new GroupView(
+        current, heartbeats, relayed.getAll(current.memberIds(), HEARTBEAT_TIMEOUT), dismissal);
   }
 
   /** Wakes the threads in {@link #await}. */

@@ -12,4 +12,16 @@ public record Position(long markedEpoch, long lsn, long attachedEpoch) {
   /** Timelines cannot rank members, because two promotions may choose the same one. */
   static final Comparator<Position> RANK =
       Comparator.comparingLong(Position::markedEpoch).thenComparingLong(Position::lsn);
+
+  public boolean isBefore(Position other) {
+    return RANK.compare(this, other) < 0;
+  }
+
+  Position max(Position other) {
+    return isBefore(other) ? other : this;
+  }
+
+  public String describe() {
+    return "%X/%X in epoch %d".formatted(lsn >>> 32, lsn & 0xFFFFFFFFL, markedEpoch);
+  }
 }

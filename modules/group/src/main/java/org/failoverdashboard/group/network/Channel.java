@@ -104,6 +104,10 @@ public final class Channel implements AutoCloseable {
     return MemberKeys.fingerprintOf(((SSLSocket) socket).getSession().getPeerCertificates()[0]);
   }
 
+  String peerAddress() {
+    return transport.getInetAddress().getHostAddress();
+  }
+
   public void setTimeout(Duration timeout) throws IOException {
     transport.setSoTimeout((int) timeout.toMillis());
   }

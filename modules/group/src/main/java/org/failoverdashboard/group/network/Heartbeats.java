@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,6 +15,7 @@ import org.failoverdashboard.group.domain.GroupState;
 import org.failoverdashboard.group.domain.Heartbeat;
 import org.failoverdashboard.group.domain.Member;
 import org.failoverdashboard.group.domain.MemberState;
+import org.failoverdashboard.group.domain.Recent;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,33 +27,88 @@ public final class Heartbeats {
   private static final Duration INTERVAL = Duration.ofMillis(200);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
 
+  /** After a restart, the heartbeats of the previous process expire much sooner. */
+  private static final Duration DUPLICATE_TIMEOUT = Duration.ofSeconds(5);
+
   /**
    * @param state null if it is unchanged
+   * @param relayed the heartbeats that the receiver misses; null from release 0.2.0
+   * @param dismissal why the receiver must stop; usually null
    */
-  record Update(Heartbeat heartbeat, @Nullable GroupState state) {}
+  record Update(
+      Heartbeat heartbeat,
+      @Nullable GroupState state,
+      @Nullable Map<String, Heartbeat> relayed,
+      @Nullable String dismissal) {}
 
   private final MemberState shared;
   private final MemberKeys keys;
   private final Time time;
   private final Set<String> subscribed = ConcurrentHashMap.newKeySet();
+  private final Recent<String> duplicates;
   private volatile boolean stopped;
 
   public Heartbeats(MemberState shared, MemberKeys keys, Time time) {
     this.shared = shared;
     this.keys = keys;
     this.time = time;
+    this.duplicates = new Recent<>(time);
   }
 
-  /** Sends each change at once, until the connection fails or the member is removed. */
-  public void send(Channel channel, String member) throws IOException, InterruptedException {
+  /**
+   * Sends each change at once, until the connection fails or the member is removed.
+   *
+   * @param process of the receiver; empty from release 0.2.0
+   */
+  public void send(Channel channel, String member, String process)
+      throws IOException, InterruptedException {
+    if (!shared.await(() -> !hearsAnotherProcess(member, process), DUPLICATE_TIMEOUT)) {
+      dismissDuplicate(channel, shared.state().member(member).orElseThrow());
+      return;
+    }
     long sentRevision = 0;
-    while (shared.state().member(member).isPresent()) {
+    while (shared.state().member(member).isPresent() && !hearsAnotherProcess(member, process)) {
       Heartbeat heartbeat = shared.heartbeat();
       GroupState state = shared.state();
-      channel.respond(new Update(heartbeat, state.revision() == sentRevision ? null : state));
+      channel.respond(
+          new Update(
+              heartbeat, state.revision() == sentRevision ? null : state, missedBy(member), null));
       sentRevision = state.revision();
       shared.await(() -> !shared.heartbeat().equals(heartbeat), INTERVAL);
     }
+  }
+
+  /** Describes the copies of members that have connected recently. */
+  public Collection<String> duplicates() {
+    return duplicates
+        .getAll(shared.state().memberIds(), DUPLICATE_TIMEOUT.multipliedBy(2))
+        .values();
+  }
+
+  private boolean hearsAnotherProcess(String member, String process) {
+    return shared.hasHeard(member, MemberState.HEARTBEAT_TIMEOUT)
+        && !shared.processOf(member).equals(process);
+  }
+
+  private void dismissDuplicate(Channel channel, Member member) throws IOException {
+    String reason =
+        "%s runs at %s, so its copy at %s is refused. Stop the copy, and delete its data directory."
+            .formatted(member.name(), member.address(), channel.peerAddress());
+    duplicates.put(member.id(), reason);
+    channel.respond(new Update(shared.heartbeat(), null, null, reason));
+  }
+
+  private Map<String, Heartbeat> missedBy(String member) {
+    Map<String, Heartbeat> missed = new HashMap<>(shared.view().heartbeats());
+    Heartbeat receiver = missed.get(member);
+    missed
+        .keySet()
+        .removeIf(it ->
+            receiver == null
+                || !receiver.misses(it)
+                || it.equals(shared.id())
+                || !shared.hasHeard(it, INTERVAL.multipliedBy(3)));
+    return missed;
   }
 
   public void subscribeToNewMembers() {
@@ -86,11 +145,19 @@ public final class Heartbeats {
 
   private void receive(Member member) throws IOException {
     try (Channel channel =
-        Channel.request(keys, member.address(), member.keys(), Request.HEARTBEATS, "")) {
-      channel.setTimeout(READ_TIMEOUT);
+        Channel.request(
+            keys, member.address(), member.keys(), Request.HEARTBEATS, shared.process())) {
       for (Update update = channel.response(Update.class);
           !stopped && shared.state().member(member.id()).isPresent();
           update = channel.response(Update.class)) {
+        channel.setTimeout(READ_TIMEOUT);
+        if (update.dismissal() != null) {
+          shared.dismiss(update.dismissal());
+          return;
+        }
+        if (update.relayed() != null) {
+          update.relayed().forEach(shared::receiveRelayed);
+        }
         if (update.state() != null) {
           shared.accept(update.state());
         }

@@ -26,6 +26,24 @@ public record PrimaryRouter(
   /** Ends the sessions of a lost member, which releases their locks. */
   private static final Duration PEER_TIMEOUT = Duration.ofSeconds(4);
 
+  /** A copy would start from the beginning, so it outlasts a short network failure. */
+  private static final Duration REPLICATION_TIMEOUT = Duration.ofMinutes(1);
+
+  /**
+   * The request for a tunnel.
+   *
+   * @param process must be the one that answers at the member's address, so that a copy of its host
+   *     confirms no commits
+   */
+  public record Ticket(long epoch, String process) {
+    /** Release 0.2.0 sends and expects only the epoch. */
+    public static Ticket parse(String json) throws IOException {
+      return json.startsWith("{")
+          ? Json.read(json, Ticket.class)
+          : new Ticket(Json.read(json, Long.class), "");
+    }
+  }
+
   /** Serves a connection from this host. */
   public void route(Socket socket, Request service) throws IOException, InterruptedException {
     // A WAL receiver must never reach a primary of an epoch that its member has not attached to.
@@ -40,17 +58,19 @@ public record PrimaryRouter(
     }
     long epoch = state.epoch().number();
     Channel client = Channel.plain(socket);
+    Ticket ticket = new Ticket(epoch, shared.process());
     if (primary.id().equals(shared.id())) {
-      serve(client, service, epoch, shared.id());
+      serve(client, service, ticket, shared.id());
     } else {
+      Object argument = shared.processOf(primary.id()).isEmpty() ? epoch : ticket;
       tunnels.relay(
           client,
           () ->
               encoded(
-                  Channel.request(keys, primary.address(), primary.keys(), service, epoch),
+                  Channel.request(keys, primary.address(), primary.keys(), service, argument),
                   service),
           () ->
-              isConnected(epoch, primary.id())
+              isConnected(epoch, primary.id(), has(Role.REBUILDING))
                   && (service != Request.REPLICATION
                       || (epoch == replicationEpoch
                           && has(Role.REBUILDING, Role.CATCHING_UP, Role.STANDBY))));
@@ -58,11 +78,13 @@ public record PrimaryRouter(
   }
 
   /** Connects a member to this member's server, if it is the primary of that epoch. */
-  public void serve(Channel client, Request service, long epoch, String member)
+  public void serve(Channel client, Request service, Ticket ticket, String member)
       throws IOException, InterruptedException {
+    long epoch = ticket.epoch();
     BooleanSupplier permitted =
         () ->
-            isConnected(epoch, member)
+            isConnected(epoch, member, service == Request.REPLICATION)
+                && shared.processOf(member).equals(ticket.process())
                 && switch (service) {
                   case DATABASE -> has(Role.PRIMARY);
                   case REPLICATION -> has(Role.PROMOTED, Role.PRIMARY);
@@ -79,8 +101,10 @@ public record PrimaryRouter(
     return service == Request.REPLICATION ? channel.compressed() : channel;
   }
 
-  private boolean isConnected(long epoch, String member) {
-    return shared.epoch().number() == epoch && shared.hasHeard(member, PEER_TIMEOUT);
+  private boolean isConnected(long epoch, String member, boolean mayBeCopy) {
+    return shared.epoch().number() == epoch
+        && shared.dismissal().isEmpty()
+        && shared.hasHeard(member, mayBeCopy ? REPLICATION_TIMEOUT : PEER_TIMEOUT);
   }
 
   private boolean has(Role... roles) {

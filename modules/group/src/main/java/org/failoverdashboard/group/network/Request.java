@@ -11,6 +11,8 @@ public enum Request {
   PROPOSE,
   COMMIT,
   INSTALL_SECRETS,
+  /** Tells a member that a recovery has replaced its group. */
+  RETIRE,
   /** A tunnel to PostgreSQL for a client. */
   DATABASE,
   /** A tunnel to PostgreSQL for a standby. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.GroupStatus;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.group.domain.DatabaseStatus.Role;
 import org.junit.jupiter.api.Test;
@@ -29,10 +30,11 @@ class GroupPlannerTest {
           new UUID(0, 1),
           15,
           List.of(member(A), member(B), member(C)),
-          new Epoch(1, Epoch.Phase.CONFIRMED, ALL, ALL, A, new Position(0, 0, 0)),
+          new Epoch(1, Epoch.Phase.CONFIRMED, ALL, ALL, A, new Position(0, 0, 0), Map.of()),
           null,
           null,
-          null);
+          null,
+          List.of());
   private final Map<String, DatabaseStatus> databases =
       new HashMap<>(
           Map.of(
@@ -44,6 +46,11 @@ class GroupPlannerTest {
               DatabaseStatus.of(1, Role.STANDBY)));
   private final Set<String> suspecting = new HashSet<>();
   private final Map<String, Map<String, String>> digests = new HashMap<>();
+  private final Map<String, Position> highest = new HashMap<>();
+  private final Map<String, List<String>> hears = new HashMap<>();
+  private final Set<String> slowDisks = new HashSet<>();
+  private final Set<String> slowCommits = new HashSet<>();
+  private boolean bulkLoad;
   private Heartbeat.Placement placement;
 
   @Test
@@ -120,9 +127,92 @@ class GroupPlannerTest {
         .startsWith("FAILOVER_REJOIN_COMMAND differs");
   }
 
+  @Test
+  void memberThatHasLostWalNeitherWinsNorCounts() {
+    state = state.with(state.epoch().next());
+    highest.put(A, new Position(1, 9, 1));
+    databases.remove(B);
+    report(A, 5);
+    for (long lsn : new long[] {4, 6}) {
+      report(C, lsn);
+      assertThat(next(LONG)).isEmpty();
+    }
+    assertThat(GroupDescriber.describe(view(), Instant.EPOCH).summary())
+        .contains("a has lost WAL: it is at 0/5 in epoch 1, but had reached 0/9");
+    report(B, 9);
+    assertThat(winner(LONG)).isEqualTo(B);
+  }
+
+  @Test
+  void previousPrimaryWinsAloneOnlyIfAnotherMemberConfirmsThatItCannotReport() {
+    state = state.with(state.epoch().next());
+    report(A, 5);
+    assertThat(next(LONG)).isEmpty();
+    databases.keySet().retainAll(List.of(A));
+    assertThat(next(LONG)).isEmpty();
+    databases.put(B, DatabaseStatus.of(2, Role.UNAVAILABLE));
+    assertThat(winner(Duration.ZERO)).isEqualTo(A);
+  }
+
+  @Test
+  void slowCommitsOnAMajorityReplaceThePrimary() {
+    slowCommits.add(B);
+    assertThat(next(LONG)).isEmpty();
+    slowCommits.add(C);
+    state = next(Duration.ZERO).orElseThrow();
+    assertThat(completeElection()).isNotEqualTo(A);
+    slowCommits.clear();
+    assertThat(next(Duration.ofMinutes(2))).isEmpty();
+    assertThat(next(LONG).orElseThrow().slowPrimaries()).isEmpty();
+  }
+
+  @Test
+  void slowDisksOnAllMembersOrABulkLoadStartNoElection() {
+    slowCommits.addAll(ALL);
+    slowDisks.addAll(ALL);
+    assertThat(next(LONG)).isEmpty();
+    slowDisks.clear();
+    bulkLoad = true;
+    assertThat(next(LONG)).isEmpty();
+  }
+
+  @Test
+  void unexplainedSlownessTriesEachMemberOnce() {
+    slowCommits.addAll(ALL);
+    state = next(Duration.ZERO).orElseThrow();
+    String second = completeElection();
+    assertThat(next(Duration.ofMinutes(2))).isEmpty();
+    state = next(LONG).orElseThrow();
+    String third = completeElection();
+    assertThat(List.of(A, second, third)).doesNotHaveDuplicates();
+    assertThat(next(LONG)).isEmpty();
+
+    slowDisks.add(third);
+    state = next(Duration.ZERO).orElseThrow();
+    assertThat(completeElection()).isNotEqualTo(third);
+  }
+
+  @Test
+  void allMembersDescribeABrokenLinkAlike() {
+    hears.putAll(Map.of(B, List.of(A, B), C, List.of(A, C)));
+    GroupStatus onPrimary = GroupDescriber.describe(view(), Instant.EPOCH);
+    Map<String, Heartbeat> direct = view().heartbeats();
+    GroupView onStandby = new GroupView(state, direct, Map.of(C, direct.remove(C)), "");
+
+    assertThat(GroupDescriber.describe(onStandby, Instant.EPOCH)).isEqualTo(onPrimary);
+    assertThat(onPrimary.summary())
+        .startsWith("Not protected")
+        .contains("b gets no heartbeats from c");
+    assertThat(onPrimary.members())
+        .extracting(it -> it.dispensable())
+        .containsExactly(false, true, true);
+  }
+
   private void report(String member, long lsn) {
     databases.put(
-        member, new DatabaseStatus(2, Role.DETACHED, new Position(1, lsn, 1), 0, "", null));
+        member,
+        new DatabaseStatus(
+            state.epoch().number(), Role.DETACHED, new Position(1, lsn, 1), 0, "", null));
   }
 
   private String winner(Duration age) {
@@ -147,8 +237,39 @@ class GroupPlannerTest {
                 List.of(id),
                 new Heartbeat.Installation("1", digests.getOrDefault(id, Map.of())),
                 placement,
-                Heartbeat.PROTOCOL)));
-    return new GroupView(state, heartbeats);
+                Heartbeat.PROTOCOL,
+                id,
+                hears.getOrDefault(id, ALL),
+                id.equals(C) ? highest : Map.of(),
+                health(id))));
+    return new GroupView(state, heartbeats, Map.of(), "");
+  }
+
+  private Health health(String id) {
+    return new Health(
+        !slowDisks.contains(id),
+        new Health.Commits(
+            state.epoch().number(),
+            slowCommits.contains(id) ? TimedCheck.Result.FAILING : TimedCheck.Result.PASSING,
+            1L,
+            bulkLoad),
+        null,
+        slowDisks.contains(id) ? List.of("A disk is slow.") : List.of(),
+        List.of());
+  }
+
+  /** The previous primary has the most WAL. */
+  private String completeElection() {
+    ALL.forEach(it -> report(it, it.equals(state.epoch().primary()) ? 9 : 5));
+    state = next(Duration.ZERO).orElseThrow();
+    ALL.forEach(it ->
+        databases.put(
+            it,
+            DatabaseStatus.of(
+                state.epoch().number(),
+                state.epoch().hasPrimary(it) ? Role.PRIMARY : Role.STANDBY)));
+    state = state.with(state.epoch().confirm());
+    return state.epoch().primary();
   }
 
   private static Member member(String id) {

@@ -16,6 +16,9 @@ import java.util.Set;
  *
  * <p>WAL is a string with two characters for each record: its kind and its epoch. The kinds are end
  * of recovery (p), marker row (m) and client write (w).
+ *
+ * <p>WAL can shrink. A standby receives the segment of a fork again, into a file that hides the
+ * earlier one until the transfer passes the fork.
  */
 final class ProtocolModel {
   /** A rule that a test can remove. */
@@ -28,7 +31,9 @@ final class ProtocolModel {
     FOLLOW_ONLY_A_PREFIX,
     NO_REPORT_WITHOUT_DATA,
     MAJORITY_OF_FORMER_VOTERS,
-    SYNCHRONOUS_COMMIT
+    SYNCHRONOUS_COMMIT,
+    COMPLETE_PARTIAL_SEGMENT,
+    NO_REPORT_AFTER_LOST_WAL
   }
 
   record Result(int states, Optional<String> counterexample) {}
@@ -39,18 +44,25 @@ final class ProtocolModel {
    * @param wal null after the loss of its data
    * @param known the epoch in which it acts; null while it is detached
    * @param report stays with the Raft leader, whatever happens to the member afterwards
+   * @param highest what it stored before it attached; tracked only if WAL can shrink
    */
-  private record Host(String wal, long attached, Epoch known, boolean writing, Position report) {
+  private record Host(
+      String wal, long attached, Epoch known, boolean writing, Position report, KnownWal highest) {
+    Host remembering(String id) {
+      return new Host(
+          wal, attached, known, writing, report, highest.merge(Map.of(id, position(this))));
+    }
+
     Host with(String newWal, long newAttached) {
-      return new Host(newWal, newAttached, known, writing, report);
+      return new Host(newWal, newAttached, known, writing, report, highest);
     }
 
     Host learning(Epoch epoch) {
-      return new Host(wal, attached, epoch, false, report);
+      return new Host(wal, attached, epoch, false, report, highest);
     }
 
     Host reporting(Position position) {
-      return new Host(wal, attached, known, writing, position);
+      return new Host(wal, attached, known, writing, position, highest);
     }
   }
 
@@ -106,7 +118,8 @@ final class ProtocolModel {
   static Result check(
       String firstVoters, String finalVoters, int elections, boolean losesDisks, Rule... removed) {
     List<String> voters = List.of(firstVoters.split(""));
-    Epoch first = new Epoch(1, Epoch.Phase.CONFIRMED, voters, voters, "a", new Position(0, -1, 0));
+    Epoch first =
+        new Epoch(1, Epoch.Phase.CONFIRMED, voters, voters, "a", new Position(0, -1, 0), Map.of());
     List<Host> hosts =
         IDS.stream()
             .filter((firstVoters + finalVoters)::contains)
@@ -116,7 +129,8 @@ final class ProtocolModel {
                     voters.contains(it) ? 1 : 0,
                     first,
                     it.equals("a"),
-                    null))
+                    null,
+                    KnownWal.NONE))
             .toList();
 
     ProtocolModel model =
@@ -165,20 +179,27 @@ final class ProtocolModel {
     Map<String, Position> reports = new HashMap<>();
     for (int member = 0; member < state.hosts.size(); member++) {
       Position report = state.hosts.get(member).report;
-      if (report != null && (subset >> member & 1) == 1) {
+      if (report != null
+          && (subset >> member & 1) == 1
+          && !(applies(Rule.NO_REPORT_AFTER_LOST_WAL)
+              && state.hosts.get(member).highest.hasShrunk(IDS.get(member), report))) {
         reports.put(
             IDS.get(member),
             applies(Rule.RANK_BY_MARKER) ? report : new Position(0, report.lsn(), 0));
       }
     }
     for (String id : reports.keySet()) {
-      if (rules.canElect(id, reports) || !applies(Rule.MAJORITY_OF_REPORTS)) {
+      if (rules.canElect(id, reports, true) || !applies(Rule.MAJORITY_OF_REPORTS)) {
         Host host = state.hosts.get(IDS.indexOf(id));
         Step step = new Step(state, "is elected", IDS.indexOf(id));
         require(
             host.wal == null || host.wal.startsWith(state.acknowledged),
             step,
             "an acknowledged commit is lost");
+        require(
+            !epoch.elect(id, host.report).lacks(confirmed(state)),
+            step,
+            "confirmed WAL seems lost");
         if (epoch.number() < lastEpoch) {
           visit(state.committing(epoch.elect(id, host.report)), step);
         }
@@ -224,7 +245,7 @@ final class ProtocolModel {
     long number = epoch.number();
     if (position(host).equals(epoch.start())) {
       visit(
-          state.with(member, new Host(host.wal, number, host.known, true, null)),
+          state.with(member, new Host(host.wal, number, host.known, true, null, host.highest)),
           new Step(state, "starts its promotion", member));
     } else if (host.writing && !host.wal.endsWith("w" + number)) {
       boolean marks = host.wal.endsWith("p" + number) && applies(Rule.MARKER_BEFORE_CLIENTS);
@@ -245,7 +266,9 @@ final class ProtocolModel {
     long number = epoch.number();
     if (host.wal != null
         && (epoch.canFollow(position(host)) || !applies(Rule.FOLLOW_ONLY_A_PREFIX))) {
-      visit(state.with(member, host.with(host.wal, number)), new Step(state, "attaches", member));
+      Host stored =
+          applies(Rule.COMPLETE_PARTIAL_SEGMENT) ? host : host.remembering(IDS.get(member));
+      visit(state.with(member, stored.with(host.wal, number)), new Step(state, "attaches", member));
     }
     Host primary = state.hosts.get(IDS.indexOf(epoch.primary()));
     if (!primary.writing || primary.attached != number) {
@@ -260,6 +283,9 @@ final class ProtocolModel {
       int length = Math.min(host.wal.length(), primary.wal.length());
       Step step = new Step(state, "streams", member);
       require(primary.wal.startsWith(host.wal), step, "a standby has diverged");
+      if (primary.wal.startsWith(host.wal + "p")) {
+        interruptTransfer(state, member);
+      }
       for (int end : new int[] {length, Math.min(length + 2, primary.wal.length())}) {
         String wal = primary.wal.substring(0, end);
         State next = state.with(member, host.with(wal, number));
@@ -267,6 +293,18 @@ final class ProtocolModel {
             epoch.voters().contains(IDS.get(member)) ? acknowledge(next, epoch, wal, step) : next,
             step);
       }
+    }
+  }
+
+  /** The transfer may end at any record. The repair restores the rest from the hidden file. */
+  private void interruptTransfer(State state, int member) {
+    Host host = state.hosts.get(member);
+    for (int end = "p1m1".length(); end < host.wal.length(); end += 2) {
+      String readable =
+          applies(Rule.COMPLETE_PARTIAL_SEGMENT) ? host.wal : host.wal.substring(0, end);
+      visit(
+          state.with(member, host.with(readable, host.attached)),
+          new Step(state, "restarts with part of a segment", member));
     }
   }
 
@@ -281,6 +319,12 @@ final class ProtocolModel {
         "a replaced primary commits");
     require(wal.startsWith(state.acknowledged), step, "an acknowledged commit is lost");
     return new State(state.hosts, state.current, wal);
+  }
+
+  private static Position confirmed(State state) {
+    String wal = state.acknowledged;
+    return position(
+        new Host(wal, wal.charAt(wal.length() - 1) - '0', null, false, null, KnownWal.NONE));
   }
 
   /** Earlier writes are longer, so that a diverged WAL can have the highest LSN. */

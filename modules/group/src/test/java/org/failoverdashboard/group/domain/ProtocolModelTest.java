@@ -2,8 +2,10 @@ package org.failoverdashboard.group.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import org.failoverdashboard.group.domain.ProtocolModel.Rule;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -21,7 +23,9 @@ class ProtocolModelTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"COMPLETE_PARTIAL_SEGMENT", "NO_REPORT_AFTER_LOST_WAL"})
   void failsWithoutAnyOneRule(Rule rule) {
     ProtocolModel.Result result =
         ProtocolModel.check(
@@ -32,5 +36,28 @@ class ProtocolModelTest {
             rule);
     System.out.println(rule + ": " + result.counterexample().orElse(""));
     assertThat(result.counterexample()).isPresent();
+  }
+
+  @Test
+  void partialSegmentLosesACommitWithoutBothSafeguards() {
+    Optional<String> trace =
+        ProtocolModel.check(
+                "abc",
+                "abc",
+                2,
+                false,
+                Rule.COMPLETE_PARTIAL_SEGMENT,
+                Rule.NO_REPORT_AFTER_LOST_WAL)
+            .counterexample();
+    System.out.println(trace.orElse(""));
+    assertThat(trace.orElse("")).contains("an acknowledged commit is lost", "part of a segment");
+  }
+
+  @Test
+  void checkOfReportsAlonePreventsThatLoss() {
+    assertThat(
+            ProtocolModel.check("abc", "abc", 2, false, Rule.COMPLETE_PARTIAL_SEGMENT)
+                .counterexample())
+        .isEmpty();
   }
 }
