@@ -1,12 +1,10 @@
 package org.failoverdashboard.group;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.group.domain.Epoch;
 import org.failoverdashboard.group.domain.GroupException;
 import org.failoverdashboard.group.domain.GroupPlanner;
 import org.failoverdashboard.group.domain.GroupState;
@@ -15,14 +13,11 @@ import org.failoverdashboard.group.domain.Member;
 import org.failoverdashboard.group.domain.MemberState;
 import org.failoverdashboard.group.domain.Stagnation;
 import org.failoverdashboard.group.network.Channel;
-import org.failoverdashboard.group.network.Listener;
 import org.failoverdashboard.group.network.MemberKeys;
-import org.failoverdashboard.group.network.PinnedKeys;
 import org.failoverdashboard.group.network.RaftRegister;
 import org.failoverdashboard.group.network.Request;
-import org.jspecify.annotations.Nullable;
 
-/** Keeps Raft running, and commits the planner's decisions while this member is its leader. */
+/** Commits the planner's decisions while this member is the Raft leader. */
 final class Coordinator implements AutoCloseable {
   private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
 
@@ -32,18 +27,17 @@ final class Coordinator implements AutoCloseable {
   private static final Duration VOTER_RETRY_DELAY = Duration.ofSeconds(15);
 
   private final Time time;
-  private final GroupFiles files;
   private final MemberState shared;
   private final MemberKeys keys;
   private final Stagnation revision;
   private final Stagnation betterPrimary;
   private final Stagnation health;
-  private volatile @Nullable RaftRegister raft;
-  private boolean closed;
+  private final RaftSupervisor raft;
+  private int failedTransfers;
   private long nextVoterChangeNanos;
 
-  Coordinator(GroupFiles files, MemberState shared, MemberKeys keys, Time time) {
-    this.files = files;
+  Coordinator(GroupFiles files, MemberState shared, MemberKeys keys, Time time) throws IOException {
+    this.raft = new RaftSupervisor(files, shared, keys, time);
     this.shared = shared;
     this.keys = keys;
     this.time = time;
@@ -53,52 +47,32 @@ final class Coordinator implements AutoCloseable {
     this.health = new Stagnation(time);
   }
 
-  synchronized void startRaft() throws IOException {
-    if (closed || running().isPresent()) {
-      return;
-    }
-    if (raft != null) {
-      raft.close();
-    }
-    Member self = files.self();
-    // Raft is unsafe if a voter forgets its log.
-    boolean hasVoted =
-        shared.epoch().voters().contains(self.id())
-            && !shared.epoch().equals(Epoch.first(self.id()));
-    if (hasVoted && Files.notExists(files.raft().resolve(shared.state().id().toString()))) {
-      throw new GroupException(
-          "The Raft log in %s is missing. Remove this member with ./failover group remove %s on another member, and join again."
-              .formatted(files.raft(), self.name()));
-    }
-    // Ratis does not say what to do if its port is taken.
-    new Listener(Listener.bindAddress(self.raftAddress())).close();
-    raft =
-        new RaftRegister(
-            files.raft(),
-            self,
-            shared.state(),
-            keys,
-            new PinnedKeys(key -> shared.state().memberWithKey(key).isPresent()),
-            shared::accept);
+  /** Throws if the port is taken. After other failures, the member runs without voting. */
+  void startRaft() throws IOException {
+    raft.start();
+  }
+
+  /** Returns why this member could not take part in an election. Does not block. */
+  List<String> problems() {
+    return raft.problems();
   }
 
   boolean isLeader() {
-    return running().filter(RaftRegister::isLeader).isPresent();
+    return raft.running().filter(RaftRegister::isLeader).isPresent();
   }
 
   List<String> voters() {
-    return running().map(RaftRegister::voters).orElse(List.of());
+    return raft.running().map(RaftRegister::voters).orElse(List.of());
   }
 
   void step() throws IOException, InterruptedException {
-    startRaft();
     GroupView view = shared.view();
     GroupState state = view.state();
     Duration stateAge = revision.observe(state.revision());
-    Duration healthAge = health.observe(view.toleratesLoss());
+    Duration healthAge = health.observe(List.of(view.toleratesLoss(), failedTransfers));
     Optional<GroupState> next =
         GroupPlanner.next(view, stateAge, betterPrimary.observe(GroupPlanner.betterPrimary(view)));
-    RaftRegister leader = running().filter(RaftRegister::isLeader).orElse(null);
+    RaftRegister leader = raft.running().filter(RaftRegister::isLeader).orElse(null);
     if (leader == null) {
       return;
     }
@@ -114,13 +88,24 @@ final class Coordinator implements AutoCloseable {
       setVoters(leader, state.members());
     } else if (view.toleratesLoss()
         && state.epoch().hasPrimary(shared.id())
-        && healthAge.compareTo(TRANSFER_DELAY) > 0) {
+        && healthAge.compareTo(TRANSFER_DELAY.multipliedBy(1L + failedTransfers)) > 0
+        && !leader.isSlow()
+        && problems().isEmpty()) {
       // The loss of the primary then needs no election in Raft.
-      leader.transferLeadership(
-          state.memberIds().stream()
-              .filter(it -> !it.equals(shared.id()))
-              .findFirst()
-              .orElseThrow());
+      transferLeadership(leader, state);
+    }
+  }
+
+  /** After a failure, the next attempt goes to the other member. */
+  private void transferLeadership(RaftRegister leader, GroupState state)
+      throws IOException, InterruptedException {
+    List<String> others = state.memberIds().stream().filter(it -> !it.equals(shared.id())).toList();
+    try {
+      leader.transferLeadership(others.get(failedTransfers % others.size()));
+      failedTransfers = 0;
+    } catch (IOException e) {
+      failedTransfers++;
+      throw e;
     }
   }
 
@@ -152,7 +137,7 @@ final class Coordinator implements AutoCloseable {
   }
 
   boolean commit(GroupState next) throws IOException, InterruptedException {
-    return running().orElseThrow(() -> new IOException("Raft is not running")).commit(next);
+    return raft.running().orElseThrow(() -> new IOException("Raft is not running")).commit(next);
   }
 
   private boolean commitAt(Member leader, GroupState next) throws IOException {
@@ -169,15 +154,8 @@ final class Coordinator implements AutoCloseable {
         .flatMap(it -> shared.state().member(it.getKey()));
   }
 
-  private Optional<RaftRegister> running() {
-    return Optional.ofNullable(raft).filter(RaftRegister::isRunning);
-  }
-
   @Override
-  public synchronized void close() throws IOException {
-    closed = true;
-    if (raft != null) {
-      raft.close();
-    }
+  public void close() throws IOException {
+    raft.close();
   }
 }
