@@ -223,6 +223,7 @@ public final class GroupMember implements AutoCloseable {
     if (!redis.isRunning()) {
       problems.add("Redis does not run on %s; see the log there.".formatted(name));
     }
+    problems.addAll(coordinator.problems());
     problems.addAll(heartbeats.duplicates());
     return new Health(
         time.nanoTime() - diskFitNanos >= 0 && !controller.failsRepeatedlyAsPrimary(),
