@@ -167,6 +167,10 @@ final class ConfigurationFenceIT extends OldPrimary {
 
     assertThat(activity.tried()).isEqualTo(CommitProbe.CommitOutcome.HELD);
     assertThat(queryValue(oldPrimary, "select pg_current_snapshot()")).isEqualTo(before);
+
+    servers.unfence(node(oldPrimary));
+    assertThat(detector.checkWriters(node(oldPrimary), true, null).tried())
+        .isEqualTo(CommitProbe.CommitOutcome.UNKNOWN);
   }
 
   /** No setting of the server holds him, and he is gone when anybody looks. */
