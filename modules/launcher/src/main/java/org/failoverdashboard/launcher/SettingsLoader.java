@@ -2,6 +2,7 @@ package org.failoverdashboard.launcher;
 
 import java.io.IOException;
 import java.nio.charset.MalformedInputException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -293,6 +294,11 @@ final class SettingsLoader {
       return Files.readAllLines(file);
     } catch (MalformedInputException e) {
       throw new LauncherException(file + " is not valid UTF-8. Save it in that encoding.", e);
+    } catch (AccessDeniedException e) {
+      throw new LauncherException(
+          "%s cannot be read by the user %s: permission denied. Run the command with sudo, or give that user access to the file."
+              .formatted(file, System.getProperty("user.name")),
+          e);
     } catch (IOException e) {
       throw new LauncherException(
           "%s cannot be read by the user %s. Check that it exists and is readable, or set %s to another path."
