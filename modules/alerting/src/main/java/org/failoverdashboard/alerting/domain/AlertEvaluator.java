@@ -33,6 +33,9 @@ public final class AlertEvaluator {
   /** For this long after an incident is assigned, its new critical alerts are acknowledged too. */
   private static final Duration ASSIGNMENT_WINDOW = Duration.ofMinutes(5);
 
+  /** Separates the time since a condition ended from the time since it began. */
+  private static final String RESOLVING = "resolving:";
+
   private record Found(AlertRule kind, AlertMatch hit) {
     String key() {
       return hit.subject() + "/" + kind.id();
@@ -74,7 +77,8 @@ public final class AlertEvaluator {
       if (ongoingMatch == null) {
         if (warmedUp
             && AlertRules.hasEnoughData(alert, facts)
-            && hasLasted(alert.key(), resolveDelay(alert), nextPendingSince, nowNanos)) {
+            && hasLasted(
+                RESOLVING + alert.key(), resolveDelay(alert), nextPendingSince, nowNanos)) {
           changes.add(new AlertChange.Resolved(alert));
         } else {
           AlertConflicts.supersededSummary(
@@ -99,6 +103,11 @@ public final class AlertEvaluator {
     }
     pendingSinceByKey = nextPendingSince;
     return changes;
+  }
+
+  /** Restarts all delays, because conditions change unseen while another instance is the leader. */
+  public void resetDelays() {
+    pendingSinceByKey = Map.of();
   }
 
   /** The later of the incident assignment and the alert acknowledgment wins. */

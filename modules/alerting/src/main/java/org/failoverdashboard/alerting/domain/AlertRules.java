@@ -95,6 +95,9 @@ public final class AlertRules {
    * unresponsive node has not necessarily recovered.
    */
   static boolean hasEnoughData(Alert alert, AlertFacts facts) {
+    if (alert.kind().equals(InstanceAlerts.INSTANCE_LOST)) {
+      return !InstanceAlerts.isMissingMember(alert, facts);
+    }
     return alert.kind().equals(REGION_LOST)
         ? regionResponds(alert.region(), facts)
         : facts.clusters().stream()

@@ -8,22 +8,27 @@ import static org.failoverdashboard.alerting.domain.AlertRules.DATABASE_UNAVAILA
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.common.GroupStatus;
 
 /** Alerts about Failover Dashboard itself and its dependencies. */
 final class InstanceAlerts {
+  static final String INSTANCE_LOST = "observer-lost";
+
   /** Instances send a heartbeat every second. */
   private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(30);
 
   static final List<AlertRule> RULES =
       List.of(
           new AlertRule(
-              "observer-lost",
+              INSTANCE_LOST,
               WARNING,
               NO_DELAY,
               "a Failover Dashboard instance has sent no heartbeat for 30 s",
-              "the instance returns, or ten minutes have passed",
+              "the instance returns, or ten minutes have passed and it is not a member of the group",
               "Fewer instances are available to confirm a failure. Check the instance's"
                   + " host and its Failover Dashboard service.",
               facts ->
@@ -152,4 +157,15 @@ final class InstanceAlerts {
                                   .formatted(channel.name(), channel.trouble())))));
 
   private InstanceAlerts() {}
+
+  /** A lost instance is unregistered after ten minutes, but a group still needs its member. */
+  static boolean isMissingMember(Alert alert, AlertFacts facts) {
+    Predicate<String> isSubject = name -> alert.subject().equals("observer " + name);
+    return facts.observers().stream().noneMatch(it -> isSubject.test(it.name()))
+        && facts.network().group().stream()
+            .map(GroupStatus::members)
+            // A status without members is unknown.
+            .anyMatch(
+                all -> all.isEmpty() || all.stream().anyMatch(it -> isSubject.test(it.name())));
+  }
 }

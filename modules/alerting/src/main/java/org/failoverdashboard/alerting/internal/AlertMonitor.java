@@ -165,6 +165,9 @@ public class AlertMonitor {
     List<RunningInstance> instances = instanceRegistry.all();
     List<RunningInstance> localLeaders =
         instances.stream().filter(instance -> instance.here() && instance.leads()).toList();
+    if (localLeaders.isEmpty() && instances.stream().anyMatch(RunningInstance::leads)) {
+      evaluator.resetDelays();
+    }
     localLeaders.forEach(leader ->
         alerts.applyChanges(
             evaluator.evaluate(collectFacts(instances), alerts.open(), time.nanoTime()),

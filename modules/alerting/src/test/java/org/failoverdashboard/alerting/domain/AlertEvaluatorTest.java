@@ -41,6 +41,28 @@ class AlertEvaluatorTest {
                   _ -> matches.stream())));
 
   @Test
+  void briefRecoveryJustAfterOpeningDoesNotResolve() {
+    matches.add(AlertMatch.withoutCluster("orders", null, "slow"));
+    evaluateAt(0);
+    assertThat(evaluateAt(60)).hasSize(1);
+    openAlerts.add(alert("slow"));
+    matches.clear();
+
+    assertThat(evaluateAt(61)).isEmpty();
+    assertThat(evaluateAt(71)).containsExactly(new AlertChange.Resolved(openAlerts.getFirst()));
+  }
+
+  @Test
+  void delayFromAnEarlierLeadershipDoesNotCount() {
+    matches.add(AlertMatch.withoutCluster("orders", null, "slow"));
+    evaluateAt(0);
+    evaluator.resetDelays();
+
+    assertThat(evaluateAt(600)).isEmpty();
+    assertThat(evaluateAt(660)).hasSize(1);
+  }
+
+  @Test
   void opensOneAlertAfterConditionLastsLongEnough() {
     matches.add(AlertMatch.withoutCluster("orders", null, "slow"));
 
