@@ -191,3 +191,30 @@ tests:
           - {labels: '{alertname="FailoverArchivingStopped"}', value: 1}
           - {labels: '{alertname="FailoverProtectionLost"}', value: 1}
           - {labels: '{alertname="FailoverClientsMisrouted"}', value: 1}
+
+  - name: one member's view makes a group unprotected, and all views make it unavailable
+    interval: 1m
+    input_series:
+      - {series: 'up{job="failover", instance="one"}', values: 1x12}
+      - {series: 'failover_group_protected{job="failover", instance="one"}', values: 1 1 0x5 1x4}
+      - {series: 'failover_group_available{job="failover", instance="one"}', values: 1 1 0x5 1x4}
+      - {series: 'failover_group_protected{job="failover", instance="two"}', values: 1x4 0x2 1x4}
+      - {series: 'failover_group_available{job="failover", instance="two"}', values: 1x4 0x2 1x4}
+      - {series: 'failover_group_warnings{job="failover", instance="two"}', values: 1x12}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - {labels: '{alertname="FailoverGroupNotProtected"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="FailoverGroupNotProtected"}', value: 1}
+          - {labels: '{alertname="FailoverGroupUnavailable"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="FailoverGroupWarning"}', value: 1}

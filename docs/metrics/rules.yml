@@ -217,6 +217,31 @@ groups:
           summary: "{{ $labels.instance }} cannot reach the control database"
           description: This instance cannot start a failover. Check the control database and the network.
           runbook_url: docs/operations/monitoring.md#control-database-away
+      # The worst view counts, because a member that cannot report says 0.
+      - alert: FailoverGroupNotProtected
+        expr: min by (job) (failover_group_protected) == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The group may not survive the loss of a member
+          description: Automatic failover may stop with the next fault. Run failover group status on a member to see the cause.
+          runbook_url: docs/operations/monitoring.md#group-at-risk
+      - alert: FailoverGroupUnavailable
+        expr: max by (job) (failover_group_available) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No member of the group reports a control database that can commit
+          description: No failover can start without it. Run failover group status on a member to see the cause.
+          runbook_url: docs/operations/monitoring.md#control-database-away
+      - alert: FailoverGroupWarning
+        expr: max by (job) (failover_group_warnings) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The group's status has warnings
+          description: Members may share a region or differ in their settings. Run failover group status on a member.
+          runbook_url: docs/operations/monitoring.md#group-at-risk
       - alert: FailoverRedisAway
         expr: failover_dependency_up{dependency="redis"} == 0
         for: 1m

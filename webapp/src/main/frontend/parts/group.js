@@ -1,7 +1,7 @@
 // The members of a highly available installation.
 
 import { h } from "../lib/dom.js";
-import { bytes } from "../lib/format.js";
+import { bytes, duration } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { table } from "./what-if.js";
 
@@ -21,12 +21,12 @@ export function members({ group }) {
   const errors = group.members.filter(({ error }) => error).map(({ name, error }) => `${name}: ${error}`);
   return [
     h("p", { class: group.tolerant ? null : "doubt", "data-key": "summary" }, group.summary),
-    table("Members", ["Member", "Region", "Address", "Control database", "Voter", "Lag", "Version"], group.members.map(row)),
+    table("Members", ["Member", "Region", "Address", "Control database", "Voter", "Lag", "Free space", "Test commit", "Version"], group.members.map(row)),
     ...[...group.warnings, ...errors].map((text) => h("p", { class: "doubt", "data-key": text }, text)),
   ];
 }
 
-const row = ({ name, region, address, role, voter, lag_bytes: lag, version }) =>
+const row = ({ name, region, address, role, voter, lag_bytes: lag, free_bytes: free, commit_millis: commit, version }) =>
   h(
     "tr",
     { "data-key": name, "data-member": name },
@@ -36,5 +36,7 @@ const row = ({ name, region, address, role, voter, lag_bytes: lag, version }) =>
     h("td", { "data-label": "Control database", "data-wide": true }, badge(ROLES[role])),
     h("td", { "data-label": "Voter" }, voter ? "yes" : "not yet"),
     h("td", { "data-label": "Lag" }, lag === null ? "–" : bytes(lag)),
+    h("td", { "data-label": "Free space" }, free === null ? "–" : bytes(free)),
+    h("td", { "data-label": "Test commit" }, commit === null ? "–" : duration(commit)),
     h("td", { "data-label": "Version" }, version || "–"),
   );

@@ -157,6 +157,10 @@ final class MetricsIT {
       }
     }
 
+    assertThat(exported)
+        .as("without a group")
+        .doesNotContainAnyElementsOf(GroupMetricsTest.metricNames());
+    exported.addAll(GroupMetricsTest.metricNames());
     assertThat(documented).isEqualTo(exported);
   }
 
@@ -323,6 +327,7 @@ final class MetricsIT {
         .matcher(NON_SELECTOR_PATTERN.matcher(expression).replaceAll(" "))
         .results()
         .filter((MatchResult match) -> !BUILT_IN_METRICS.contains(match.group(1)))
+        .filter((MatchResult match) -> !GroupMetricsTest.metricNames().contains(match.group(1)))
         .flatMap((MatchResult match) -> requiredSeries(match).stream())
         .filter(wanted -> samples.stream().noneMatch(wanted::matches))
         .map(wanted -> wanted + " in " + expression);

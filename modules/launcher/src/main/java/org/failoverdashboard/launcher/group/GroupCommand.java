@@ -8,6 +8,7 @@ import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.Table;
 import org.failoverdashboard.common.GroupStatus;
 import org.failoverdashboard.common.GroupStatus.GroupMemberStatus;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.group.Enrollment;
 import org.failoverdashboard.group.GroupClient;
 import org.failoverdashboard.group.GroupFiles;
@@ -77,7 +78,9 @@ public final class GroupCommand {
     void run(GroupClient client, CommandContext context) {
       GroupStatus status = GroupDescriber.describe(client.view(), context.time().now());
       Table table =
-          new Table("MEMBER", "REGION", "ADDRESS", "ROLE", "VOTER", "LAG", "VERSION", "ERROR");
+          new Table(
+              "MEMBER", "REGION", "ADDRESS", "ROLE", "VOTER", "LAG", "FREE", "COMMIT", "VERSION",
+              "ERROR");
       for (GroupMemberStatus member : status.members()) {
         table.add(
             member.name(),
@@ -86,6 +89,8 @@ public final class GroupCommand {
             member.role().name().toLowerCase(Locale.ROOT).replace('_', ' '),
             member.voter() ? "yes" : "no",
             member.lagBytes() == null ? "" : member.lagBytes() / 1024 + " kB",
+            member.freeBytes() == null ? "" : UnitFormat.bytes(member.freeBytes()),
+            member.commitMillis() == null ? "" : member.commitMillis() + " ms",
             member.version(),
             member.error());
       }

@@ -3,6 +3,7 @@ package org.failoverdashboard.monitoring.internal;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,12 +14,13 @@ import java.util.Optional;
 import org.failoverdashboard.common.GroupStatus;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.common.tasks.PeriodicTask;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.sharing.GroupMonitor;
 
 /**
  * Reads the status that the launcher writes twice a second, so that it is available without the
- * control database.
+ * control database. A task reads it, so that a hanging disk blocks no caller.
  */
 @SingletonBean
 final class GroupStatusFile implements GroupMonitor {
@@ -28,6 +30,7 @@ final class GroupStatusFile implements GroupMonitor {
 
   private final Optional<Path> file;
   private final Time time;
+  private volatile Optional<GroupStatus> latest = Optional.empty();
 
   @Inject
   GroupStatusFile(@Setting.Value(Setting.GROUP_STATUS) Optional<String> file, Time time) {
@@ -35,18 +38,31 @@ final class GroupStatusFile implements GroupMonitor {
     this.time = time;
   }
 
-  @Override
-  public Optional<GroupStatus> status() {
-    return file.map(this::read);
+  @Produces
+  List<PeriodicTask> tasks() {
+    return file.stream()
+        .map(path ->
+            new PeriodicTask("read-group-status", Duration.ofMillis(500), () -> read(path))
+                .atStartup())
+        .toList();
   }
 
-  private GroupStatus read(Path path) {
+  @Override
+  public Optional<GroupStatus> status() {
+    return file.map(_ -> latest.filter(this::isCurrent).orElseGet(this::unknown));
+  }
+
+  void read(Path path) {
     try {
-      GroupStatus status = MAPPER.readValue(Files.readString(path), GroupStatus.class);
-      return status.observedAt().plus(MAX_AGE).isAfter(time.now()) ? status : unknown();
+      latest = Optional.ofNullable(MAPPER.readValue(Files.readString(path), GroupStatus.class));
     } catch (IOException _) {
-      return unknown();
+      latest = Optional.empty();
     }
+  }
+
+  /** An old status lies in the future after the clock was set back. */
+  private boolean isCurrent(GroupStatus status) {
+    return Duration.between(status.observedAt(), time.now()).abs().compareTo(MAX_AGE) < 0;
   }
 
   private GroupStatus unknown() {

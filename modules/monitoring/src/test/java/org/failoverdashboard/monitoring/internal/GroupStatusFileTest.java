@@ -20,9 +20,14 @@ class GroupStatusFileTest {
     assertThat(monitor.status().orElseThrow().tolerant()).isFalse();
 
     Files.writeString(file, status.formatted(time.now()));
+    monitor.read(file);
     assertThat(monitor.status().orElseThrow().tolerant()).isTrue();
 
     Files.writeString(file, status.formatted(time.now().minusSeconds(60)));
+    monitor.read(file);
+    assertThat(monitor.status().orElseThrow().tolerant()).isFalse();
+    Files.writeString(file, status.formatted(time.now().plusSeconds(60)));
+    monitor.read(file);
     assertThat(monitor.status().orElseThrow().tolerant()).isFalse();
   }
 }

@@ -5,6 +5,6 @@ import org.failoverdashboard.common.GroupStatus;
 
 /** Reports on the group to which this instance belongs. */
 public interface GroupMonitor {
-  /** Returns empty for a single instance or an external control database. */
+  /** Returns empty for a single instance or an external control database. Does not block. */
   Optional<GroupStatus> status();
 }
