@@ -160,7 +160,8 @@ final class OwnershipChecks {
                               context.cluster().name())),
               "This cluster is monitored only, because another installation of Failover"
                   + " Dashboard manages it: {name}.",
-              "No action is needed if this is a test installation. To manage the"
+              "No action is needed if this is a test installation. If a recovery replaced this"
+                  + " group, stop its members. To manage the"
                   + " cluster from here, use POST /api/v1/clusters/{value}/take-over. The"
                   + " other installation then only monitors it."),
           new ReadinessCheck(

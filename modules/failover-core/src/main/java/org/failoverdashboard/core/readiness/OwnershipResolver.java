@@ -83,15 +83,18 @@ public record OwnershipResolver(
   /** Returns another installation's marker, unless this one has taken over since. */
   Optional<OwnershipMarker> foreignMarker() {
     return effectiveMarker()
-        .filter(ownershipMarker -> !ownershipMarker.installation().equals(title.installation()))
+        .filter(ownershipMarker -> !title.owns(ownershipMarker))
         .filter(ownershipMarker -> ownershipMarker.taken() >= title.taken());
   }
 
   /** Returns whether the effective marker belongs to this installation. */
   public boolean isOwnedHere() {
-    return effectiveMarker()
-        .filter(ownershipMarker -> ownershipMarker.installation().equals(title.installation()))
-        .isPresent();
+    return effectiveMarker().filter(title::owns).isPresent();
+  }
+
+  /** Returns whether a server has a marker from before a recovery of this installation's group. */
+  public boolean hasInheritedMarker() {
+    return servers.stream().flatMap(OwnershipResolver::markers).anyMatch(title::inherits);
   }
 
   /** Returns whether this installation must not change the servers. */
@@ -131,16 +134,25 @@ public record OwnershipResolver(
    * alone never claims a cluster.
    */
   public Optional<OwnershipMarker> markerToWrite(Cluster cluster, String instanceName) {
+    if (hasInheritedMarker() && publishedLater(cluster).isPresent()) {
+      // The predecessor's marker is the only record of that term until it is restored.
+      return Optional.empty();
+    }
     // The control database may have lost a takeover. The number must not decrease, or the
-    // previous owner would resume managing the cluster.
+    // previous owner would resume managing the cluster. A predecessor must see a takeover.
     int takeovers =
         effectiveMarker()
-            .filter(ownershipMarker -> ownershipMarker.installation().equals(title.installation()))
-            .map(ownershipMarker -> Math.max(ownershipMarker.taken(), title.taken()))
+            .filter(title::owns)
+            .map(it -> Math.max(it.taken(), title.taken()) + (title.inherits(it) ? 1 : 0))
             .orElse(title.taken());
+    // Every release displays this field, so the old members can say why they have stopped.
+    String writer =
+        title.predecessors().isEmpty()
+            ? instanceName
+            : instanceName + " (its group replaced an earlier one with failover group recover)";
     OwnershipMarker newMarker =
         new OwnershipMarker(
-            title.installation(), cluster.id().value(), takeovers, cluster.term(), instanceName);
+            title.installation(), cluster.id().value(), takeovers, cluster.term(), writer);
     Optional<OwnershipMarker> existingMarker = effectiveMarker().filter(newMarker::hasSameOwner);
     boolean upToDate =
         existingMarker
@@ -152,6 +164,7 @@ public record OwnershipResolver(
         cluster.policy().automaticFailover()
             || title.taken() > 0
             || title.acted()
+            || hasInheritedMarker()
             || existingMarker.isPresent();
     return upToDate || !active || isManagedElsewhere() ? Optional.empty() : Optional.of(newMarker);
   }
@@ -189,7 +202,7 @@ public record OwnershipResolver(
   /** Returns the term in this installation's marker on that server; 0 if there is none. */
   public long termOn(ServerInspection server, Cluster cluster) {
     return markers(server)
-        .filter(ownershipMarker -> ownershipMarker.installation().equals(title.installation()))
+        .filter(title::owns)
         .filter(ownershipMarker -> ownershipMarker.cluster().equals(cluster.id().value()))
         .mapToLong(OwnershipMarker::term)
         .max()

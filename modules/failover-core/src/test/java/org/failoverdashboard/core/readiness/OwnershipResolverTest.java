@@ -5,6 +5,7 @@ import static org.failoverdashboard.core.readiness.Answers.OTHER_INSTALLATION;
 import static org.failoverdashboard.core.readiness.Answers.OWN_INSTALLATION;
 
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
@@ -14,10 +15,47 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OwnershipResolverTest {
+  private static final UUID RECOVERED = new UUID(-7, 7);
+
   private final Answers servers = new Answers(TestCluster.healthy());
   private final Cluster cluster = servers.cluster.cluster();
   private final OwnershipMarker ownMarker =
       new OwnershipMarker(OWN_INSTALLATION, cluster.id().value(), 0, cluster.term(), "two");
+
+  @Test
+  void recoveredInstallationReplacesItsPredecessorsMarker() {
+    servers.withMarker("alpha", OWN_INSTALLATION, 2, cluster.term());
+    servers.withOwnershipRecord(OwnershipRecord.of(RECOVERED, Set.of(OWN_INSTALLATION)));
+
+    assertThat(servers.ownership().isMonitorOnly()).isFalse();
+    OwnershipMarker marker = servers.ownership().markerToWrite(cluster, "two").orElseThrow();
+    assertThat(marker.taken()).isEqualTo(3);
+
+    servers.withMarker("beta", marker.installation(), marker.taken(), marker.term());
+    assertThat(servers.ownership().markerToWrite(cluster, "two")).isEmpty();
+    servers.withOwnershipRecord(
+        new OwnershipRecord(OWN_INSTALLATION, 2, false, true, false, Set.of()));
+    assertThat(servers.ownership().isMonitorOnly()).isTrue();
+  }
+
+  @Test
+  void recoveredInstallationRestoresALaterTermBeforeItWritesAMarker() {
+    servers.withMarker("alpha", OWN_INSTALLATION, 0, cluster.term() + 1);
+    servers.withOwnershipRecord(OwnershipRecord.of(RECOVERED, Set.of(OWN_INSTALLATION)));
+
+    assertThat(servers.ownership().publishedLater(cluster)).isPresent();
+    assertThat(servers.ownership().markerToWrite(cluster, "two")).isEmpty();
+  }
+
+  @Test
+  void recoveredInstallationRespectsAThirdInstallation() {
+    servers.withMarker("beta", OWN_INSTALLATION, 0, cluster.term());
+    servers.withMarker("alpha", new UUID(8, 8), 1, cluster.term());
+    servers.withOwnershipRecord(OwnershipRecord.of(RECOVERED, Set.of(OWN_INSTALLATION)));
+
+    assertThat(servers.ownership().isMonitorOnly()).isTrue();
+    assertThat(servers.ownership().markerToWrite(cluster, "two")).isEmpty();
+  }
 
   @Test
   void formattedOwnershipMarkerParsesToSameValue() {
@@ -38,7 +76,8 @@ class OwnershipResolverTest {
     Cluster monitoredCluster = TestCluster.healthy().automaticFailover(false).cluster();
 
     assertThat(servers.ownership().markerToWrite(monitoredCluster, "two")).isEmpty();
-    servers.withOwnershipRecord(new OwnershipRecord(OWN_INSTALLATION, 1, false, false, false));
+    servers.withOwnershipRecord(
+        new OwnershipRecord(OWN_INSTALLATION, 1, false, false, false, Set.of()));
     assertThat(servers.ownership().markerToWrite(monitoredCluster, "two")).isPresent();
     servers.withOwnershipRecord(OwnershipRecord.of(OWN_INSTALLATION).aboutToAct());
     assertThat(servers.ownership().markerToWrite(monitoredCluster, "two"))
@@ -122,11 +161,13 @@ class OwnershipResolverTest {
   void takeoverAppliesBeforeMarkerIsWritten() {
     servers
         .withMarker("alpha", OTHER_INSTALLATION, 0, 1)
-        .withOwnershipRecord(new OwnershipRecord(OWN_INSTALLATION, 1, true, false, false));
+        .withOwnershipRecord(
+            new OwnershipRecord(OWN_INSTALLATION, 1, true, false, false, Set.of()));
     assertThat(servers.ownership().markerToWrite(cluster, "two")).isPresent();
     assertThat(servers.ownership().isMonitorOnly()).isTrue();
 
-    servers.withOwnershipRecord(new OwnershipRecord(OWN_INSTALLATION, 1, false, false, false));
+    servers.withOwnershipRecord(
+        new OwnershipRecord(OWN_INSTALLATION, 1, false, false, false, Set.of()));
     assertThat(servers.ownership().isMonitorOnly()).isFalse();
   }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.assertj.core.api.InstanceOfAssertFactories;
@@ -218,7 +220,7 @@ class ReadinessTableTest {
         new Case(
             it ->
                 it.withOwnershipRecord(
-                    new OwnershipRecord(Answers.OWN_INSTALLATION, 1, true, false, false)),
+                    new OwnershipRecord(Answers.OWN_INSTALLATION, 1, true, false, false, Set.of())),
             "taken-over"),
         new Case(
             it ->

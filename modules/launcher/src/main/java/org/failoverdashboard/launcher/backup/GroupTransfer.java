@@ -2,9 +2,11 @@ package org.failoverdashboard.launcher.backup;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.embedded.StagedControlDatabase;
@@ -47,11 +49,24 @@ public record GroupTransfer(Path backup, DashboardServerSettings settings, Comma
     }
   }
 
-  /** Loads it as a restore does. */
+  /**
+   * Loads it as a restore does. The installation gets a new id, so that the old members see its
+   * ownership markers as foreign.
+   */
   public void loadPaused(int port) {
     try (BackupArchive archive = BackupArchive.open(backup);
         StagedControlDatabase target = open(port, settings, context)) {
       RestoreCommand.restore(archive, target, context);
+      try (Connection connection = target.dataSource().getConnection()) {
+        Sql.execute(
+            connection,
+            "update installation set id = gen_random_uuid(), predecessors = predecessors || id");
+      }
+    } catch (SQLException e) {
+      throw new LauncherException(
+          "The new group's installation ID cannot be stored, and the old group is unchanged: "
+              + e.getMessage(),
+          e);
     }
   }
 

@@ -56,7 +56,7 @@ final class RecoverCommand extends EnrollCommand {
     DiskSpace.requireForCopy(files.postgres(), "The recovery");
     if (!confirmed && !dryRun) {
       throw new LauncherException(
-          "Nothing was changed. If the other two members run again, two installations will act on your clusters. Make sure that they cannot, then add --yes.");
+          "Nothing was changed. If the other two members run again, they can act on each cluster until the new group has written its ownership marker there. Make sure that they cannot run, then add --yes.");
     }
   }
 

@@ -98,6 +98,44 @@ class TwoInstallationsIT {
     }
   }
 
+  @Test
+  void returningInstallationOnlyMonitorsAfterARecovery() throws SQLException {
+    try (FaultLab lab = FaultLab.plan().instances("one").start(directory);
+        LabControlDatabase recovered = new LabControlDatabase(directory.resolve("copy"))) {
+      lab.await(
+          "the first marker",
+          () -> !FaultLab.queryText(lab.primary(), OWNERSHIP_MARKER_SQL).isEmpty());
+      lab.instances().getFirst().close();
+      recovered.declareCluster(CLUSTER, lab.cluster.nodes(), Policies.withShortDelays());
+      recovered.execute("update cluster set paused = true");
+      recovered.execute(
+          "update installation set predecessors = array[?::uuid]",
+          lab.controlDatabase.queryText("select id::text from installation"));
+      String newId = recovered.queryText("select id::text from installation");
+
+      try (InProcessInstance successor = startSecondInstallation(lab, recovered)) {
+        lab.await(
+            "the new marker on the paused cluster",
+            () -> FaultLab.queryText(lab.primary(), OWNERSHIP_MARKER_SQL).contains(newId));
+        lab.controlDatabase.expireLease();
+        lab.addInstance("returned");
+        InProcessInstance returned = lab.instances().getLast();
+        lab.await("the old installation only monitors", () -> isMonitorOnly(returned));
+        assertThat(
+                returned.instance().readinessService().latest(CLUSTER_ID).orElseThrow().findings())
+            .anyMatch(it -> it.consequence().contains("failover group recover"));
+        assertThat(isMonitorOnly(successor)).isFalse();
+
+        recovered.execute("update cluster set paused = false, version = version + 1");
+        killPrimaryAndAwaitFailover(lab, recovered);
+
+        assertThat(recovered.countFailovers(CLUSTER, "COMPLETED")).isEqualTo(1);
+        assertThat(lab.controlDatabase.queryText("select count(*)::text from failover"))
+            .isEqualTo("0");
+      }
+    }
+  }
+
   /** Neither acts by itself, as every cluster begins that is added. */
   @Test
   void onlyInstallationThatReceivedSwitchoverExecutesIt() throws SQLException {

@@ -100,7 +100,8 @@ public final class OwnershipMarkerWriter {
             .publishedLater(cluster)
             .map(server -> cluster.withTerm(ownership.termOn(server, cluster), server.node().id()))
             .orElse(cluster));
-    if (cluster.paused()) {
+    // A recovery pauses every cluster, but the old members may return at any time.
+    if (cluster.paused() && !ownership.hasInheritedMarker()) {
       return true;
     }
     Optional<OwnershipMarker> missingMarker = ownership.markerToWrite(cluster, instanceName);

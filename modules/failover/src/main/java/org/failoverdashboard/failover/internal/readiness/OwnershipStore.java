@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.SingletonBean;
@@ -37,7 +38,7 @@ public final class OwnershipStore {
       select installation.id, known.id, coalesce(taken, 0),
              coalesce(ordered_at between clock_timestamp() - ? * interval '1 second'
                and clock_timestamp(), false), acted,
-             acting
+             acting, predecessors
       from installation left join (
         select cluster.id, taken, ordered_at,
                exists (select from failover where failover.cluster_id = cluster.id)
@@ -62,11 +63,12 @@ public final class OwnershipStore {
   /** Until the control database responds, every marker counts as another installation's. */
   private static final UUID UNKNOWN_INSTALLATION = new UUID(0, 0);
 
-  private record Known(UUID installation, Map<ClusterId, OwnershipRecord> clusters) {}
+  private record Known(
+      UUID installation, Set<UUID> predecessors, Map<ClusterId, OwnershipRecord> clusters) {}
 
   private final DataSource dataSource;
   private final EventStore events;
-  private volatile Known known = new Known(UNKNOWN_INSTALLATION, Map.of());
+  private volatile Known known = new Known(UNKNOWN_INSTALLATION, Set.of(), Map.of());
 
   @Inject
   public OwnershipStore(DataSource dataSource, EventStore events) {
@@ -81,9 +83,11 @@ public final class OwnershipStore {
       statement.setLong(1, MAX_AGE.toSeconds());
       try (ResultSet row = statement.executeQuery()) {
         UUID installationId = UNKNOWN_INSTALLATION;
+        Set<UUID> predecessors = Set.of();
         Map<ClusterId, OwnershipRecord> recordsByCluster = new HashMap<>();
         while (row.next()) {
           installationId = row.getObject(1, UUID.class);
+          predecessors = Set.copyOf(List.of((UUID[]) row.getArray(7).getArray()));
           UUID cluster = row.getObject(2, UUID.class);
           if (cluster != null) {
             recordsByCluster.put(
@@ -93,10 +97,11 @@ public final class OwnershipStore {
                     row.getInt(3),
                     row.getBoolean(4),
                     row.getBoolean(5),
-                    row.getBoolean(6)));
+                    row.getBoolean(6),
+                    predecessors));
           }
         }
-        known = new Known(installationId, Map.copyOf(recordsByCluster));
+        known = new Known(installationId, predecessors, Map.copyOf(recordsByCluster));
       }
     }
   }
@@ -118,7 +123,8 @@ public final class OwnershipStore {
   public OwnershipRecord of(ClusterId cluster) {
     known();
     Known now = known;
-    return now.clusters().getOrDefault(cluster, OwnershipRecord.of(now.installation()));
+    return now.clusters()
+        .getOrDefault(cluster, OwnershipRecord.of(now.installation(), now.predecessors()));
   }
 
   /** Stores a takeover together with its event. */
