@@ -80,10 +80,6 @@ public class ExplainResource {
   @Inject private InstanceRegistry instanceRegistry;
 
   @Inject
-  @Setting.Value(Setting.DB_REGION)
-  private Optional<String> controlRegion;
-
-  @Inject
   @Setting.Value(Setting.REDIS_REGION)
   private Optional<String> redisRegion;
 
@@ -126,7 +122,11 @@ public class ExplainResource {
             .map(prediction -> toItem(prediction, incidents))
             .sorted(Comparator.comparing(ExplanationItem::cluster))
             .toList(),
-        RegionComponents.of(code, instanceRegistry.all(), controlRegion, redisRegion));
+        RegionComponents.of(
+            code,
+            instanceRegistry.all(),
+            predictionService.losesControlDatabase(code),
+            redisRegion));
   }
 
   /** The regions whose failure would have an impact. */

@@ -56,13 +56,11 @@ public record FailureCoverage(
       List<Incident> incidents) {
     Cluster cluster = prediction.cluster();
     Optional<String> obstacle =
-        findObstacle(prediction, verdict)
-            .or(() ->
+        findLostComponent(components)
+            .filter(_ ->
                 scope == FailureScope.REGION
-                        && !components.observers().isEmpty()
-                        && components.observersElsewhere() + components.observersUnplaced() == 0
-                    ? Optional.of("every Failover Dashboard instance runs in that region")
-                    : Optional.empty());
+                    && verdict.state() == FailoverVerdict.FailoverState.READY)
+            .or(() -> findObstacle(prediction, verdict));
     boolean verified = scope != FailureScope.REGION || components.observersElsewhere() > 0;
     List<Incident> evidenceIncidents =
         incidents.stream().filter(it -> verified && provesCoverage(it, scope, cluster)).toList();
@@ -92,6 +90,16 @@ public record FailureCoverage(
                 + ReplayBacklog.outageClause(prediction.replayBacklogs()),
         measuredMs,
         evidenceIncidents.isEmpty() ? null : evidenceIncidents.getFirst().startedAt());
+  }
+
+  private static Optional<String> findLostComponent(RegionComponents components) {
+    if (!components.observers().isEmpty()
+        && components.observersElsewhere() + components.observersUnplaced() == 0) {
+      return Optional.of("every Failover Dashboard instance runs in that region");
+    }
+    return components.controlDatabase()
+        ? Optional.of("the control database would be unavailable without that region")
+        : Optional.empty();
   }
 
   private static Optional<String> findObstacle(

@@ -90,7 +90,7 @@ public class LabDrillService {
               + region
               + "/explain");
     }
-    refuseIfPresent(refusalReason(region, predictionService.regionLost(region)));
+    refuseIfPresent(refusalReason(region, predictionService.nodesLost(region)));
     return startSimulation(form.fault(), "region:" + region, form.reason(), actor);
   }
 

@@ -208,7 +208,11 @@ public class ReadinessResource {
     String primaryRegion =
         Optional.ofNullable(cluster.primary()).flatMap(cluster::node).map(Node::region).orElse("");
     RegionComponents components =
-        RegionComponents.of(primaryRegion, instances.all(), Optional.empty(), Optional.empty());
+        RegionComponents.of(
+            primaryRegion,
+            instances.all(),
+            predictionService.losesControlDatabase(primaryRegion),
+            Optional.empty());
     return scoped.predictions().entrySet().stream()
         .map(it ->
             FailureCoverage.assess(it.getKey(), it.getValue(), verdict, components, incidents))

@@ -203,12 +203,15 @@ final class PageContentIT extends BrowserFaultTestBase {
 
     assertThat(nodeRow(primary)).hasAttribute("data-state", "PRIMARY");
     Locator ordersRow = dashboardBrowser.find("#dark tr[data-cluster='orders']");
-    assertThat(ordersRow).hasAttribute("data-outcome", "FAIL_OVER");
+    // Earlier tests may have moved the primary away from the only instance.
+    boolean losesInstance = primary.region().equals(RunningSystem.HOME_REGION);
+    assertThat(ordersRow).hasAttribute("data-outcome", losesInstance ? "REFUSE" : "FAIL_OVER");
     assertThat(ordersRow).containsText("its primary");
     assertThat(ordersRow.locator("[data-label='Promoted']")).containsText("orders-");
     assertThat(ordersRow.locator("[data-label='Promoted']")).not().hasText(primary.name());
     assertThat(ordersRow.locator("[data-label='Data at risk']")).hasText("0 B");
-    assertThat(ordersRow.locator("[data-label='Blocked by']")).hasText("nothing");
+    assertThat(ordersRow.locator("[data-label='Blocked by']"))
+        .hasText(losesInstance ? "not-enough-observers" : "nothing");
 
     dashboardBrowser.open("/regions/" + RunningSystem.HOME_REGION).awaitLive();
     assertThat(dashboardBrowser.find("#parts-there")).containsText("no failover would start");
@@ -217,10 +220,14 @@ final class PageContentIT extends BrowserFaultTestBase {
 
     dashboardBrowser.open("/readiness").awaitLive();
     Locator region = dashboardBrowser.find("#regions tr[data-region='" + primary.region() + "']");
-    assertThat(region.locator("[data-label='Automatic failovers']")).not().hasText("0");
-    assertThat(region.locator("[data-label='Would need an operator']"))
-        .not()
-        .containsText("orders");
+    if (losesInstance) {
+      assertThat(region.locator("[data-label='Would need an operator']")).containsText("orders");
+    } else {
+      assertThat(region.locator("[data-label='Automatic failovers']")).not().hasText("0");
+      assertThat(region.locator("[data-label='Would need an operator']"))
+          .not()
+          .containsText("orders");
+    }
     JsonNode fleetReadiness = system.dashboard().client().get("/api/v1/readiness");
     assertThat(fleetReadiness.path("sentence").asText())
         .matches("[12] of 2 clusters are ready for failover; \\d needs? attention");

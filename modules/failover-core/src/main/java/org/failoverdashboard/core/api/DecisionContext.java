@@ -126,6 +126,20 @@ public record DecisionContext(
         hooks);
   }
 
+  DecisionContext withElectors(int count) {
+    return new DecisionContext(
+        leading,
+        controlDatabaseUp,
+        failoverRunning,
+        sinceStart,
+        sinceLastFailover,
+        storm,
+        order,
+        unfenced,
+        count,
+        hooks);
+  }
+
   /** Returns a copy with the given mass failure; null for none. */
   public DecisionContext withMassFailure(@Nullable MassFailure massFailure) {
     return new DecisionContext(

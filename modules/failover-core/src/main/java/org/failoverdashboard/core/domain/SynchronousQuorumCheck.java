@@ -120,7 +120,12 @@ public final class SynchronousQuorumCheck {
     if (state == null) {
       return Optional.empty();
     }
-    if (snapshot.cluster().policy().continuesWithoutStandby()
+    // An instance must record the change before it removes the primary's last synchronous standby.
+    boolean canChangeList =
+        !leader.equals(snapshot.cluster().primary())
+            || (snapshot.circumstances().controlDatabaseUp() && !snapshot.votes().isEmpty());
+    if (canChangeList
+        && snapshot.cluster().policy().continuesWithoutStandby()
         && ManagedStandbyNames.isManaged(
             FencingStandbyNames.withoutFence(state.synchronousStandbyNames()))) {
       return Optional.empty();

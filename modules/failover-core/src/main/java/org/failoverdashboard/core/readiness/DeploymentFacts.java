@@ -3,6 +3,7 @@ package org.failoverdashboard.core.readiness;
 import java.util.List;
 import java.util.Set;
 import org.failoverdashboard.core.api.ClientProblem;
+import org.failoverdashboard.core.api.InstallationLayout;
 import org.failoverdashboard.core.archive.ArchiveGap;
 import org.failoverdashboard.monitoring.api.sharing.PeerView;
 import org.failoverdashboard.monitoring.api.views.ReplayBacklog;
@@ -32,7 +33,8 @@ public record DeploymentFacts(
     List<ArchiveGap> archiveGaps,
     Set<Safeguard> safeguards,
     List<PeerView> peerViews,
-    List<ReplayBacklog> replayBacklogs) {
+    List<ReplayBacklog> replayBacklogs,
+    InstallationLayout layout) {
   /** Creates the facts that all clusters share. */
   public DeploymentFacts(
       boolean rejoins,
@@ -51,7 +53,8 @@ public record DeploymentFacts(
         List.of(),
         Set.of(),
         List.of(),
-        List.of());
+        List.of(),
+        InstallationLayout.UNKNOWN);
   }
 
   public DeploymentFacts withClientProblems(List<ClientProblem> problems) {
@@ -66,7 +69,8 @@ public record DeploymentFacts(
         archiveGaps,
         safeguards,
         peerViews,
-        replayBacklogs);
+        replayBacklogs,
+        layout);
   }
 
   /** Host access replaces the configured rejoin command. */
@@ -82,7 +86,8 @@ public record DeploymentFacts(
         archiveGaps,
         safeguards,
         peerViews,
-        replayBacklogs);
+        replayBacklogs,
+        layout);
   }
 
   public DeploymentFacts withArchiveGaps(List<ArchiveGap> gaps) {
@@ -97,7 +102,8 @@ public record DeploymentFacts(
         gaps,
         safeguards,
         peerViews,
-        replayBacklogs);
+        replayBacklogs,
+        layout);
   }
 
   public DeploymentFacts withSafeguards(Set<Safeguard> expected) {
@@ -112,7 +118,8 @@ public record DeploymentFacts(
         archiveGaps,
         expected,
         peerViews,
-        replayBacklogs);
+        replayBacklogs,
+        layout);
   }
 
   public DeploymentFacts withReplayBacklogs(List<ReplayBacklog> backlogs) {
@@ -127,7 +134,24 @@ public record DeploymentFacts(
         archiveGaps,
         safeguards,
         peerViews,
-        backlogs);
+        backlogs,
+        layout);
+  }
+
+  public DeploymentFacts withLayout(InstallationLayout current) {
+    return new DeploymentFacts(
+        rejoins,
+        rejoinsByName,
+        stopsPrimary,
+        controlRegion,
+        betterControlRegion,
+        clientProblems,
+        hostChecks,
+        archiveGaps,
+        safeguards,
+        peerViews,
+        replayBacklogs,
+        current);
   }
 
   public DeploymentFacts withPeerViews(List<PeerView> views) {
@@ -142,6 +166,7 @@ public record DeploymentFacts(
         archiveGaps,
         safeguards,
         views,
-        replayBacklogs);
+        replayBacklogs,
+        layout);
   }
 }

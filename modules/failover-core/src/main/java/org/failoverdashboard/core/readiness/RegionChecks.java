@@ -31,14 +31,14 @@ final class RegionChecks {
               "a failed primary would be replaced, but not if its whole region failed",
               RegionChecks::findRegionsPreventingFailover,
               "The loss of region {name} would prevent an automatic failover: {value}.",
-              "Keep a promotable standby in another region, and enable synchronous replication with the goal region on the cluster's inventory page."),
+              "Keep a promotable standby in another region, and enable synchronous replication with the goal region on the cluster's inventory page. An instance and the control database must also survive that region; in a group, see failover group status."),
           new ReadinessCheck(
               "region-blocks-commits",
               WORTH_KNOWING,
               "too few synchronous standbys would remain after the loss of one region",
               RegionChecks::findRegionsBlockingCommits,
               "Commits would block after the loss of any one of these regions: {name}.",
-              "Add a synchronous standby in a further region, or use managed synchronous replication with on_no_standby set to continue."),
+              "Add a synchronous standby in a further region, or use managed synchronous replication with on_no_standby set to continue. That setting needs an instance and the control database to survive the region."),
           new ReadinessCheck(
               "synchronous-goal-unmet",
               WORTH_KNOWING,
@@ -67,7 +67,10 @@ final class RegionChecks {
   }
 
   private static DecisionSnapshot simulateRegionLoss(ReadinessContext context, String region) {
-    return context.snapshot().ifLeading().ifAutomatic().ifRegionLost(region);
+    return context
+        .equipment()
+        .layout()
+        .ifRegionLost(context.snapshot().ifLeading().ifAutomatic(), region);
   }
 
   private static Stream<Hit> findDataLossRisk(ReadinessContext context) {

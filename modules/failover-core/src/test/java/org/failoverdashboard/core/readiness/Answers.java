@@ -16,6 +16,7 @@ import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.core.api.ClientProblem.Cause;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.InstallationLayout;
 import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.SettingScope;
@@ -172,6 +173,11 @@ final class Answers {
 
   Answers controlRegion(String region) {
     deploymentFacts = new DeploymentFacts(true, true, true, region, null);
+    return this;
+  }
+
+  Answers layout(InstallationLayout layout) {
+    deploymentFacts = deploymentFacts.withLayout(layout);
     return this;
   }
 

@@ -17,6 +17,7 @@ import org.failoverdashboard.core.api.FailoverManager;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.HookStatus;
+import org.failoverdashboard.core.api.InstallationLayout;
 import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.api.Readiness;
@@ -125,6 +126,9 @@ class ReadinessTableTest {
                     TestCluster.healthy()
                         .region("beta", "region-alpha")
                         .region("gamma", "region-alpha")),
+            "region-prevents-failover"),
+        new Case(
+            it -> it.layout(new InstallationLayout(Map.of(), "region-alpha", null)),
             "region-prevents-failover"),
         new Case(
             _ -> new Answers(TestCluster.healthy().region("gamma", "region-beta")),

@@ -17,6 +17,14 @@ public interface PredictionService {
   /** Predicts the decision for each cluster with a node in the region, if the region failed now. */
   List<FailoverPrediction> regionLost(String region);
 
+  /**
+   * Like {@link #regionLost}, but the instances and the control database continue, as in a drill.
+   */
+  List<FailoverPrediction> nodesLost(String region);
+
+  /** Returns whether the control database could not commit if the region failed now. */
+  boolean losesControlDatabase(String region);
+
   /** Predicts the effect of resuming the cluster now. */
   ResumePreview resume(ClusterId cluster);
 

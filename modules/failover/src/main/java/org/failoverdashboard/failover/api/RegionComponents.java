@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param observers the instances in the region
  * @param observersElsewhere how many run in other regions
  * @param observersUnplaced how many have no configured region
- * @param controlDatabase according to {@code FAILOVER_DB_REGION}
+ * @param controlDatabase whether it could not commit without the region
  * @param redis according to {@code FAILOVER_REDIS_REGION}
  */
 public record RegionComponents(
@@ -31,13 +31,12 @@ public record RegionComponents(
   }
 
   /**
-   * @param controlRegion the region of the control database, if configured
    * @param redisRegion the region of Redis, if configured
    */
   public static RegionComponents of(
       String region,
       List<RunningInstance> instances,
-      Optional<String> controlRegion,
+      boolean controlDatabase,
       Optional<String> redisRegion) {
     List<RunningInstance> running =
         instances.stream()
@@ -53,7 +52,7 @@ public record RegionComponents(
         there,
         running.size() - there.size() - withoutRegionCount,
         withoutRegionCount,
-        controlRegion.filter(region::equals).isPresent(),
+        controlDatabase,
         redisRegion.filter(region::equals).isPresent());
   }
 }

@@ -59,6 +59,7 @@ import org.failoverdashboard.failover.internal.servers.RejoinCommand;
 import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
 import org.failoverdashboard.failover.internal.servers.SlotNameStore;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.sharing.GroupMonitor;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
@@ -172,10 +173,13 @@ final class FailoverBeans {
       JdbcVoteStore votes,
       FailoverCircuitBreaker breaker,
       ConfiguredHooks hooks,
+      @Setting.Value(Setting.DB_REGION) Optional<String> controlRegion,
+      GroupMonitor group,
       Time time) {
     SnapshotFactory snapshots =
         new SnapshotFactory(monitoring, database, leadership, votes, breaker, time);
     snapshots.useHookStatus(hooks::status);
+    snapshots.locateControlDatabase(controlRegion.orElse(null), group);
     return snapshots;
   }
 
@@ -250,7 +254,7 @@ final class FailoverBeans {
             connections,
             monitoring,
             snapshots::ifPrimaryLost,
-            deployment::facts,
+            () -> deployment.facts().withLayout(snapshots.layout()),
             hosts,
             ownership::of,
             managers,

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.SingletonBean;
-import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
+import org.failoverdashboard.core.api.InstallationLayout;
 import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.ResumePreview;
@@ -37,18 +37,12 @@ final class FailoverPredictor implements PredictionService {
   private final MonitoringService monitoring;
   private final SnapshotFactory snapshotFactory;
   private final ReadinessMonitor readinessMonitor;
-  private final Optional<String> controlRegion;
 
-  /**
-   * @param controlRegion the region of the control database, if configured
-   */
   @Inject
   FailoverPredictor(
       MonitoringService monitoring,
       SnapshotFactory snapshotFactory,
-      ReadinessMonitor readinessMonitor,
-      @Setting.Value(Setting.DB_REGION) Optional<String> controlRegion) {
-    this.controlRegion = controlRegion;
+      ReadinessMonitor readinessMonitor) {
     this.monitoring = monitoring;
     this.snapshotFactory = snapshotFactory;
     this.readinessMonitor = readinessMonitor;
@@ -131,29 +125,40 @@ final class FailoverPredictor implements PredictionService {
 
   @Override
   public List<FailoverPrediction> regionLost(String region) {
+    return predictAll(region, snapshotFactory.layout());
+  }
+
+  @Override
+  public List<FailoverPrediction> nodesLost(String region) {
+    return predictAll(region, InstallationLayout.UNKNOWN);
+  }
+
+  private List<FailoverPrediction> predictAll(String region, InstallationLayout layout) {
     MassFailure massFailure =
         snapshotFactory.predictMassFailure(node -> node.region().equals(region));
     return monitoring.all().stream()
         .filter(observed -> hasNodeIn(observed.observations().cluster(), region))
-        .map(observed -> predictWithoutRegion(observed, region, massFailure))
+        .map(observed -> predictWithoutRegion(observed, region, layout, massFailure))
         .toList();
   }
 
   private FailoverPrediction predictWithoutRegion(
-      ClusterObserved observed, String region, @Nullable MassFailure massFailure) {
+      ClusterObserved observed,
+      String region,
+      InstallationLayout layout,
+      @Nullable MassFailure massFailure) {
     Cluster cluster = observed.observations().cluster();
     DecisionSnapshot snapshot =
-        snapshotFactory
-            .forPredictionWithout(region, observed)
+        layout
+            .ifRegionLost(snapshotFactory.forPrediction(observed), region)
             .ifLeading()
-            .withMassFailure(massFailure)
-            .ifRegionLost(region);
-    return predict(
-        cluster,
-        losesPrimary(cluster, region),
-        controlRegion.filter(region::equals).isPresent()
-            ? snapshot.ifControlDatabaseLost()
-            : snapshot);
+            .withMassFailure(massFailure);
+    return predict(cluster, losesPrimary(cluster, region), snapshot);
+  }
+
+  @Override
+  public boolean losesControlDatabase(String region) {
+    return snapshotFactory.layout().losesControlDatabase(region);
   }
 
   @Override
@@ -174,7 +179,9 @@ final class FailoverPredictor implements PredictionService {
     Map<FailureScope, FailoverPrediction> predictions = new EnumMap<>(FailureScope.class);
     predictions.put(FailureScope.PROCESS, crash);
     predictions.put(FailureScope.HOST, predict(crash.cluster(), true, now.ifHostLost()));
-    predictions.put(FailureScope.REGION, predictWithoutRegion(observed, region, massFailure));
+    predictions.put(
+        FailureScope.REGION,
+        predictWithoutRegion(observed, region, snapshotFactory.layout(), massFailure));
     return new ScopedAssessment(assessment, predictions);
   }
 

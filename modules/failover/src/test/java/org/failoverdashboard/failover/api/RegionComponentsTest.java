@@ -24,7 +24,7 @@ class RegionComponentsTest {
                 instance("fra-2", REGION, 30),
                 instance("iad-1", "us-east-1", 1),
                 instance("nowhere", null, 1)),
-            Optional.of(REGION),
+            true,
             Optional.of("us-east-1"));
 
     assertThat(components)
@@ -35,8 +35,7 @@ class RegionComponentsTest {
   @Test
   void omitsComponentsWithoutConfiguredRegion() {
     RegionComponents components =
-        RegionComponents.of(
-            REGION, List.of(instance("a", null, 0)), Optional.empty(), Optional.empty());
+        RegionComponents.of(REGION, List.of(instance("a", null, 0)), false, Optional.empty());
 
     assertThat(components).isEqualTo(new RegionComponents(List.of(), 0, 1, false, false));
   }

@@ -6,7 +6,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.network.HostPort;
@@ -48,9 +47,7 @@ final class FailoverPredictorTest implements FakeLeaderInstance, NodeConnections
     ReadinessMonitor readiness = readinessMonitor();
     readiness.now(ID);
 
-    var result =
-        new FailoverPredictor(this, snapshotFactory(), readiness, Optional.empty())
-            .assessByScope(ID);
+    var result = new FailoverPredictor(this, snapshotFactory(), readiness).assessByScope(ID);
 
     Cluster assessed = result.assessment().explanation().cluster();
     assertThat(result.predictions().values())

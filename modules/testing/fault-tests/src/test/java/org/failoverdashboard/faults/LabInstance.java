@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -43,6 +44,7 @@ import org.failoverdashboard.fixtures.PlaintextCipher;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.sharing.GroupMonitor;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
@@ -107,6 +109,7 @@ final class LabInstance implements AutoCloseable {
             Map.entry(InstanceRegistry.class, (InstanceRegistry) List::of),
             // Test instances publish their views, but do not subscribe to those of others.
             Map.entry(PeerViews.class, (PeerViews) List::of),
+            Map.entry(GroupMonitor.class, (GroupMonitor) Optional::empty),
             Map.entry(MonitoringService.class, monitoring.monitors()),
             Map.entry(LiveClusterViews.class, monitoring.liveState()),
             Map.entry(NodeConnections.class, monitoring.connections()),

@@ -3,10 +3,12 @@ package org.failoverdashboard.core.supervise.fleet;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -20,6 +22,7 @@ import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.HookStatus;
+import org.failoverdashboard.core.api.InstallationLayout;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.MassFailure;
 import org.failoverdashboard.core.api.Readiness;
@@ -31,6 +34,7 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.sharing.GroupMonitor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -70,6 +74,8 @@ public final class SnapshotFactory {
   private volatile long incidentsReadToken;
   private volatile Set<String> closedRegions = Set.of();
   private volatile List<KnownInstance> instances = List.of();
+  private volatile @Nullable String controlRegion;
+  private volatile GroupMonitor group = Optional::empty;
 
   public SnapshotFactory(
       MonitoringService monitoring,
@@ -91,6 +97,12 @@ public final class SnapshotFactory {
   /** Sets the source of each cluster's hook status. It must not perform I/O. */
   public void useHookStatus(Function<Cluster, @Nullable HookStatus> source) {
     hookStatus = source;
+  }
+
+  /** Sets where the control database runs: in a fixed region, or on the members of a group. */
+  public void locateControlDatabase(@Nullable String fixedRegion, GroupMonitor monitor) {
+    controlRegion = fixedRegion;
+    group = monitor;
   }
 
   /** Sets the source of the findings that rank standbys with the same data. */
@@ -351,29 +363,32 @@ public final class SnapshotFactory {
   /** Builds a snapshot with the mass failure that losing this primary would cause. */
   public DecisionSnapshot ifPrimaryLost(ClusterObserved observed) {
     NodeId primary = observed.observations().cluster().primary();
-    return createSnapshot(observed, expectedVotes(observed, _ -> true), fleetViews::refreshView)
+    return createSnapshot(observed, expectedVotes(observed), fleetViews::refreshView)
         .withMassFailure(predictMassFailure(node -> node.id().equals(primary)));
   }
 
   /** Builds a snapshot for a prediction, from memory and the cached fleet view. */
   public DecisionSnapshot forPrediction(ClusterObserved observed) {
-    return createSnapshot(observed, expectedVotes(observed, _ -> true), fleetViews::cachedView);
+    return createSnapshot(observed, expectedVotes(observed), fleetViews::cachedView);
   }
 
-  /** Builds a snapshot for a prediction in which the other instances in a region do not vote. */
-  public DecisionSnapshot forPredictionWithout(String region, ClusterObserved observed) {
-    return createSnapshot(
-        observed,
-        expectedVotes(observed, it -> !region.equals(it.region())),
-        fleetViews::refreshView);
+  public InstallationLayout layout() {
+    Map<String, String> regions = new HashMap<>();
+    for (KnownInstance instance : instances) {
+      // A stopped process may have had the same name in another region.
+      if (instance.region() != null
+          && !(instance.silent() && regions.containsKey(instance.name()))) {
+        regions.put(instance.name(), instance.region());
+      }
+    }
+    return new InstallationLayout(regions, controlRegion, group.status().orElse(null));
   }
 
   /** Instances vote only during a failure, so a prediction assumes that the running ones agree. */
-  private List<InstanceVote> expectedVotes(
-      ClusterObserved observed, Predicate<KnownInstance> survives) {
-    Stream<String> runningInstances =
-        instances.stream().filter(it -> !it.silent()).filter(survives).map(KnownInstance::name);
-    return Stream.concat(Stream.of(monitoring.instanceName()), runningInstances)
+  private List<InstanceVote> expectedVotes(ClusterObserved observed) {
+    List<String> running =
+        instances.stream().filter(it -> !it.silent()).map(KnownInstance::name).sorted().toList();
+    return (running.isEmpty() ? Stream.of(monitoring.instanceName()) : running.stream())
         .distinct()
         .map(name -> new InstanceVote(name, observed.diagnosis().kind()))
         .toList();

@@ -56,7 +56,9 @@ class SnapshotFactoryTest {
             List.of(
                 snapshotFactory.ifPrimaryLost(fixture.observed()),
                 snapshotFactory.forPrediction(fixture.observed()),
-                snapshotFactory.forPredictionWithout("b", fixture.observed())))
+                snapshotFactory
+                    .layout()
+                    .ifRegionLost(snapshotFactory.forPrediction(fixture.observed()), "b")))
         .extracting(snapshot -> snapshot.ifPrimaryDied().decide().outcome())
         .containsExactly(
             DecisionOutcome.FAIL_OVER, DecisionOutcome.FAIL_OVER, DecisionOutcome.REFUSE);
