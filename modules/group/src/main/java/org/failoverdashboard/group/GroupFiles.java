@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import org.failoverdashboard.common.GroupStatus;
 import org.failoverdashboard.embedded.FileOperations;
@@ -71,10 +72,16 @@ public record GroupFiles(Path root) {
     }
   }
 
+  /** The padding reserves space, so that the status can still report a full disk. */
   void save(GroupStatus status) throws IOException {
-    Files.move(
-        Files.writeString(root.resolve("status.new"), Json.write(status)),
-        status(),
-        StandardCopyOption.ATOMIC_MOVE);
+    String text = "%-12000s".formatted(Json.write(status));
+    try {
+      Files.move(
+          Files.writeString(root.resolve("status.new"), text),
+          status(),
+          StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException _) {
+      Files.writeString(status(), text, StandardOpenOption.WRITE);
+    }
   }
 }

@@ -1,6 +1,7 @@
 package org.failoverdashboard.group.network;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -147,6 +148,7 @@ public final class Heartbeats {
     try (Channel channel =
         Channel.request(
             keys, member.address(), member.keys(), Request.HEARTBEATS, shared.process())) {
+      GroupState pending = null;
       for (Update update = channel.response(Update.class);
           !stopped && shared.state().member(member.id()).isPresent();
           update = channel.response(Update.class)) {
@@ -158,11 +160,23 @@ public final class Heartbeats {
         if (update.relayed() != null) {
           update.relayed().forEach(shared::receiveRelayed);
         }
-        if (update.state() != null) {
-          shared.accept(update.state());
+        pending = update.state() == null ? pending : update.state();
+        if (pending != null && store(pending)) {
+          pending = null;
         }
         shared.receive(member.id(), update.heartbeat());
       }
+    }
+  }
+
+  /** A full disk must not look like a broken network. The disk check reports it. */
+  private boolean store(GroupState state) {
+    try {
+      shared.accept(state);
+      return true;
+    } catch (UncheckedIOException e) {
+      LOG.log(Level.DEBUG, "Cannot store the state", e);
+      return false;
     }
   }
 }
