@@ -3,6 +3,7 @@ package org.failoverdashboard.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -23,6 +24,9 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.group.database.InstalledPostgres;
+import org.failoverdashboard.group.database.MemberDatabase;
+import org.failoverdashboard.group.database.SuperuserLogin;
+import org.failoverdashboard.group.domain.GroupDescriber;
 import org.failoverdashboard.group.domain.GroupView;
 import org.failoverdashboard.group.domain.Heartbeat;
 import org.failoverdashboard.group.domain.Member;
@@ -131,6 +135,32 @@ final class LocalGroup implements AutoCloseable {
     return running.values().iterator().next().view();
   }
 
+  String summary(String name) {
+    return GroupDescriber.describe(running.get(name).view(), time.now()).summary();
+  }
+
+  /** Every running member must give this cause. */
+  void awaitCause(String cause) {
+    for (String name : running.keySet()) {
+      Eventually.holds(
+          () -> cause + " in: " + summary(name),
+          Eventually.TIMEOUT,
+          () -> summary(name).contains(cause));
+    }
+  }
+
+  /** Bypasses the tunnels. */
+  DataSource ownServer(String name) throws IOException {
+    Path data = files(name).postgres();
+    return new SuperuserLogin(
+            MemberDatabase.settings(
+                data, POSTGRES, InstallationSecrets.in(directory.resolve(name))))
+        .dataSource(
+            Integer.parseInt(Files.readAllLines(data.resolve("postmaster.pid")).get(3).strip()),
+            "postgres",
+            Duration.ofSeconds(10));
+  }
+
   String primary() {
     return view().state().primary().map(Member::name).orElse("");
   }
@@ -176,7 +206,9 @@ final class LocalGroup implements AutoCloseable {
     Eventually.holds(
         () -> "protection: " + view(),
         Duration.ofSeconds(90),
-        () -> running.values().stream().allMatch(it -> it.view().toleratesLoss()));
+        () ->
+            running.values().stream()
+                .allMatch(it -> GroupDescriber.describe(it.view(), time.now()).tolerant()));
     awaitCommits();
   }
 
