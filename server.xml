@@ -32,6 +32,8 @@
   <include location="liberty-config/microprofile.xml"/>
   <!-- The launcher copies liberty-config/admin-center.xml here when FAILOVER_ADMIN_CENTER_PASSWORD is set. -->
   <include location="${server.output.dir}/admin-center.xml" optional="true"/>
+  <!-- The launcher copies liberty-config/password-file.xml here on a member of a group. -->
+  <include location="${server.output.dir}/password-file.xml" optional="true"/>
   <!-- A link to the administrator's own file, which overrides the files above (docs/reference/configuration.md). -->
   <include location="${server.output.dir}/conf/server.xml" optional="true"/>
 

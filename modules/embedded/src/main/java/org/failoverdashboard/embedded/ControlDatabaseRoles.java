@@ -2,7 +2,9 @@ package org.failoverdashboard.embedded;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.failoverdashboard.common.postgres.Sql;
 
 /**
@@ -33,6 +35,15 @@ public record ControlDatabaseRoles(PostgresServer server, InstallationSecrets se
         OWNER_ROLE,
         "FAILOVER_DB_OWNER_PASSWORD",
         secrets.passwordOf(OWNER_ROLE));
+  }
+
+  /** Returns the password of each role, given that of the superuser. */
+  public static Map<String, String> passwords(String controlPassword) {
+    Map<String, String> passwords = new TreeMap<>(Map.of("postgres", controlPassword));
+    for (String role : List.of(OWNER_ROLE, RUNTIME_ROLE)) {
+      passwords.put(role, InstallationSecrets.derive(controlPassword, role));
+    }
+    return passwords;
   }
 
   /** Makes what is missing; what an earlier version made with one role gets its owner. */

@@ -37,9 +37,7 @@ public final class DashboardServer implements AutoCloseable {
     this.settings = settings;
     this.secrets = secrets;
     this.metricsPassword =
-        settings
-            .setting("FAILOVER_METRICS_PASSWORD")
-            .orElseGet(() -> secrets.passwordOf("metrics"));
+        settings.setting("FAILOVER_METRICS_PASSWORD").orElseGet(secrets::metricsPassword);
     this.database = settings.usesEmbeddedDatabase() ? database(settings, secrets, time) : null;
     this.redis = settings.usesEmbeddedRedis() ? createRedisServer(settings, secrets, time) : null;
     LibertySettings libertySettings =

@@ -4,16 +4,21 @@ import java.io.IOException;
 import java.io.Reader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Base64;
+import java.util.Objects;
 import java.util.Properties;
+import java.util.function.UnaryOperator;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +37,8 @@ public record InstallationSecrets(
     @Nullable String previousKey,
     @Nullable Instant replacedAt,
     String controlPassword,
-    String redisPassword) {
+    String redisPassword,
+    PasswordHistory history) {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final String FILE_NAME = "secrets.properties";
   private static final int KEY_BYTES = 32;
@@ -40,6 +46,11 @@ public record InstallationSecrets(
 
   /** Longer than any session, so that a key rotation signs out no user. */
   private static final Duration PREVIOUS_KEY_RETENTION = Duration.ofDays(1);
+
+  public InstallationSecrets {
+    // A member of release 0.2.0 sends none.
+    history = Objects.requireNonNullElse(history, PasswordHistory.NONE);
+  }
 
   /** Those in the directory; generated and written there the first time. */
   public static InstallationSecrets in(Path directory) {
@@ -67,14 +78,14 @@ public record InstallationSecrets(
         storedSecrets.previousKey() != null && storedSecrets.replacedAt() == null;
     return rotationStarted
         ? storedSecrets
-        : storedSecrets.withKeys(
+        : storeKeys(
             randomText(KEY_BYTES, Base64.getEncoder()), storedSecrets.secretKey(), null, directory);
   }
 
   /** Everything is under the new key now. */
   public static void keyReplaced(Path directory, Instant now) {
     InstallationSecrets storedSecrets = in(directory);
-    storedSecrets.withKeys(storedSecrets.secretKey(), storedSecrets.previousKey(), now, directory);
+    storeKeys(storedSecrets.secretKey(), storedSecrets.previousKey(), now, directory);
   }
 
   /** Loads the secrets and discards an expired previous key. */
@@ -82,7 +93,7 @@ public record InstallationSecrets(
     InstallationSecrets storedSecrets = in(directory);
     Instant replacedAt = storedSecrets.replacedAt();
     return replacedAt != null && now.isAfter(replacedAt.plus(PREVIOUS_KEY_RETENTION))
-        ? storedSecrets.withKeys(storedSecrets.secretKey(), null, null, directory)
+        ? storeKeys(storedSecrets.secretKey(), null, null, directory)
         : storedSecrets;
   }
 
@@ -107,13 +118,79 @@ public record InstallationSecrets(
     return Files.exists(directory.resolve(FILE_NAME));
   }
 
-  private InstallationSecrets withKeys(
+  /** Stores these keys, and keeps the passwords. */
+  private static InstallationSecrets storeKeys(
       String key, @Nullable String previous, @Nullable Instant replacedAt, Path directory) {
-    InstallationSecrets updatedSecrets =
-        new InstallationSecrets(
-            adminPassword, key, previous, replacedAt, controlPassword, redisPassword);
-    updatedSecrets.saveIn(directory);
-    return updatedSecrets;
+    return update(
+        directory,
+        it ->
+            new InstallationSecrets(
+                it.adminPassword,
+                key,
+                previous,
+                replacedAt,
+                it.controlPassword,
+                it.redisPassword,
+                it.history));
+  }
+
+  /** Changes the stored secrets under a lock, because a command and the launcher both do so. */
+  public static synchronized InstallationSecrets update(
+      Path directory, UnaryOperator<InstallationSecrets> change) {
+    Path lockFile = directory.resolve("secrets.lock");
+    try (FileChannel channel =
+            FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileLock _ = channel.lock()) {
+      InstallationSecrets changed = change.apply(readSecrets(directory.resolve(FILE_NAME)));
+      changed.saveIn(directory);
+      return changed;
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot update the secrets in " + directory, e);
+    }
+  }
+
+  /** Adds a generated password to the history. The control database does not have it yet. */
+  public InstallationSecrets withNextPassword() {
+    PasswordHistory known = history.entries().isEmpty() ? history.append(controlPassword) : history;
+    return withPasswords(controlPassword, known.append(randomPassword()));
+  }
+
+  public InstallationSecrets withControlPassword(String password) {
+    return withPasswords(password, history);
+  }
+
+  /** Returns a message that adds this history to a member's secrets, and changes nothing else. */
+  public InstallationSecrets historyOnly() {
+    return new InstallationSecrets("", "", null, null, "", "", history);
+  }
+
+  public boolean hasKeys() {
+    return !secretKey.isEmpty();
+  }
+
+  /** Keeps the control password, because the sender's may be out of date. */
+  public InstallationSecrets merge(InstallationSecrets received) {
+    return (received.hasKeys() ? received : this)
+        .withPasswords(controlPassword, history.merge(received.history));
+  }
+
+  public String newestPassword() {
+    return history.entries().isEmpty() ? controlPassword : history.passwords().getLast();
+  }
+
+  public boolean hasPendingPassword() {
+    return !newestPassword().equals(controlPassword);
+  }
+
+  /** Derives from the first control password, so that a rotation does not lock out Prometheus. */
+  public String metricsPassword() {
+    return derive(
+        history.entries().isEmpty() ? controlPassword : history.passwords().getFirst(), "metrics");
+  }
+
+  private InstallationSecrets withPasswords(String current, PasswordHistory known) {
+    return new InstallationSecrets(
+        adminPassword, secretKey, previousKey, replacedAt, current, redisPassword, known);
   }
 
   /** Replaces the secrets of a data directory. */
@@ -127,20 +204,29 @@ public record InstallationSecrets(
   }
 
   private static InstallationSecrets generate() {
+    String controlPassword = randomPassword();
     return new InstallationSecrets(
         randomText(12, Base64.getUrlEncoder().withoutPadding()),
         randomText(KEY_BYTES, Base64.getEncoder()),
         null,
         null,
-        randomText(18, Base64.getUrlEncoder().withoutPadding()),
-        randomText(18, Base64.getUrlEncoder().withoutPadding()));
+        controlPassword,
+        randomPassword(),
+        PasswordHistory.NONE.append(controlPassword));
+  }
+
+  private static String randomPassword() {
+    return randomText(18, Base64.getUrlEncoder().withoutPadding());
   }
 
   /**
-   * Derives a stable password for a database role or the metrics user. The superuser's password
-   * cannot be recovered from it.
+   * Derives the password of a database role. The superuser's password cannot be recovered from it.
    */
   public String passwordOf(String role) {
+    return derive(controlPassword, role);
+  }
+
+  static String derive(String controlPassword, String role) {
     try {
       Mac mac = Mac.getInstance(HMAC_ALGORITHM);
       mac.init(new SecretKeySpec(controlPassword.getBytes(StandardCharsets.UTF_8), HMAC_ALGORITHM));
@@ -168,7 +254,9 @@ public record InstallationSecrets(
         properties.getProperty("secret.key.previous"),
         parseInstant(properties, "secret.key.replaced", file),
         requireProperty(properties, "control.password", file),
-        requireProperty(properties, "redis.password", file));
+        requireProperty(properties, "redis.password", file),
+        new PasswordHistory(
+            properties.getProperty("control.password.history", "").lines().toList()));
   }
 
   private static String requireProperty(Properties properties, String name, Path file)
@@ -201,6 +289,9 @@ public record InstallationSecrets(
       properties.setProperty("secret.key.replaced", replacedAt.toString());
     }
     properties.setProperty("control.password", controlPassword);
+    if (!history.entries().isEmpty()) {
+      properties.setProperty("control.password.history", String.join("\n", history.entries()));
+    }
     properties.setProperty("redis.password", redisPassword);
     StringWriter text = new StringWriter();
     properties.store(text, null);

@@ -9,6 +9,7 @@ import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import org.failoverdashboard.common.secrets.CertificateFiles;
 import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.jdbc.PasswordFilePlugin;
 
 /** Prepares the configuration links, keystore and caches in Liberty's output directory. */
 public final class LibertyFiles {
@@ -28,6 +29,7 @@ public final class LibertyFiles {
 
   void prepare() throws IOException {
     linkAdminConfiguration();
+    configurePasswordFile();
     importCertificate();
     buildChecksum = computeBuildChecksum();
     dropOldCaches();
@@ -71,6 +73,14 @@ public final class LibertyFiles {
     return !Files.exists(adminConfig) && Files.exists(fallbackConfig)
         ? fallbackConfig
         : adminConfig;
+  }
+
+  private void configurePasswordFile() throws IOException {
+    Path config = settings.serverOutput().resolve("password-file.xml");
+    Files.deleteIfExists(config);
+    if (settings.environment().containsKey(PasswordFilePlugin.FILE_VARIABLE)) {
+      Files.copy(settings.serverDirectory().resolve("liberty-config/password-file.xml"), config);
+    }
   }
 
   private Path copyDefaultConfig(Path defaultConfig, Path adminConfig) throws IOException {

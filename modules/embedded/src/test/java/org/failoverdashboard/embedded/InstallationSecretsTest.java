@@ -18,6 +18,17 @@ class InstallationSecretsTest {
   @TempDir Path directory;
 
   @Test
+  void keysFromAMemberWithOutdatedPasswordsDoNotUndoARotation() {
+    InstallationSecrets outdated = InstallationSecrets.withNewKey(directory);
+    InstallationSecrets pending = outdated.withNextPassword();
+    InstallationSecrets rotated = pending.withControlPassword(pending.newestPassword());
+    rotated.saveIn(directory);
+
+    assertThat(InstallationSecrets.update(directory, it -> it.merge(outdated))).isEqualTo(rotated);
+    assertThat(rotated.metricsPassword()).isEqualTo(outdated.passwordOf("metrics"));
+  }
+
+  @Test
   void keepsPreviousKeyWhileRotationIsUnfinished() {
     InstallationSecrets rotatingSecrets = InstallationSecrets.withNewKey(directory);
 

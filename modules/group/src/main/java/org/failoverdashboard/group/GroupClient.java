@@ -1,7 +1,6 @@
 package org.failoverdashboard.group;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,28 +75,59 @@ public final class GroupClient {
     }
   }
 
-  /** Returns when the member's instance runs with these secrets. */
+  /**
+   * Returns when every member has stored the password history. A host that joins later gets it from
+   * the member that admits it.
+   */
+  public void sharePasswords(InstallationSecrets secrets) {
+    GroupState state = view().state();
+    state.members().forEach(member -> install(member, secrets.historyOnly()));
+    for (Member member : state.members()) {
+      try (Channel channel =
+          Channel.request(keys, addressOf(member), member.keys(), Request.VIEW, "")) {
+        if (!channel
+            .response(LocalView.class)
+            .view()
+            .state()
+            .memberIds()
+            .equals(state.memberIds())) {
+          throw new GroupException("The members changed during the rotation of the passwords.");
+        }
+      } catch (IOException e) {
+        throw new GroupException(member.name() + " did not confirm the new passwords.", e);
+      }
+    }
+  }
+
+  /** Returns when the member has stored these secrets, and its instance runs with their keys. */
   public void install(Member member, InstallationSecrets secrets) {
     try (Channel channel =
-        Channel.request(keys, member.address(), member.keys(), Request.INSTALL_SECRETS, secrets)) {
-      channel.setTimeout(INSTALL_TIMEOUT);
+        Channel.request(keys, addressOf(member), member.keys(), Request.INSTALL_SECRETS, secrets)) {
+      if (secrets.hasKeys()) {
+        channel.setTimeout(INSTALL_TIMEOUT);
+      }
       channel.response(Boolean.class);
     } catch (IOException e) {
       throw new GroupException(
-          "%s did not confirm the new key. Run the command again when all members run."
-              .formatted(member.name()),
+          member.name()
+              + (secrets.hasKeys()
+                  ? " did not confirm the new key. Run the command again when all members run."
+                  : " did not confirm the new passwords. See ./failover group status."),
           e);
     }
   }
 
+  /** The published address may be translated, and unreachable from the host itself. */
+  private HostPort addressOf(Member member) {
+    return member.id().equals(self.id())
+            && Listener.bindAddress(self.address()).getAddress().isAnyLocalAddress()
+        ? new HostPort("127.0.0.1", self.address().port())
+        : member.address();
+  }
+
   private <T> T callSelf(Request request, Object argument, Class<T> type) {
-    // The published address may be translated, and unreachable from the host itself.
-    InetAddress bound = Listener.bindAddress(self.address()).getAddress();
-    HostPort address =
-        bound.isAnyLocalAddress()
-            ? new HostPort("127.0.0.1", self.address().port())
-            : self.address();
-    try (Channel channel = Channel.request(keys, address, keys.fingerprints(), request, argument)) {
+    try (Channel channel =
+        Channel.request(keys, addressOf(self), keys.fingerprints(), request, argument)) {
       return channel.response(type);
     } catch (IOException e) {
       throw new GroupException(
