@@ -9,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -168,7 +169,11 @@ public final class LibertyServer implements AutoCloseable {
   private void prepareStart() throws IOException {
     checkPorts(settings.environment(), settings.httpPort(), settings.httpsPort());
     Files.createDirectories(settings.outputDirectory());
-    Files.deleteIfExists(log());
+    if (Files.exists(log())) {
+      // It may explain a crash.
+      Files.move(
+          log(), log().resolveSibling("liberty.previous.log"), StandardCopyOption.REPLACE_EXISTING);
+    }
     files.prepare();
   }
 
@@ -201,7 +206,7 @@ public final class LibertyServer implements AutoCloseable {
   boolean isReadyWithin(Duration timeout) {
     long deadlineNanos = time.nanoTime() + timeout.toNanos();
     while (!isReady()) {
-      if (!isRunning() || logTail().contains(APPLICATION_FAILED_CODE)) {
+      if (hasFailed()) {
         throw startFailure("Liberty failed to start the application");
       }
       if (DiskSpace.isFull(settings.outputDirectory())) {
@@ -242,7 +247,13 @@ public final class LibertyServer implements AutoCloseable {
     }
   }
 
-  private Optional<HttpResponse<String>> fetchHealth() {
+  /** Whether the process has exited, or runs without the application. */
+  public boolean hasFailed() {
+    return !isRunning() || logTail().contains(APPLICATION_FAILED_CODE);
+  }
+
+  /** Returns the response to all health checks; empty if there is none within five seconds. */
+  public Optional<HttpResponse<String>> fetchHealth() {
     HttpRequest request =
         HttpRequest.newBuilder(uri().resolve("/health")).timeout(Duration.ofSeconds(5)).build();
     try {
@@ -273,7 +284,7 @@ public final class LibertyServer implements AutoCloseable {
   /**
    * Waits for the process to exit, and restarts it if its watchdog ended it.
    *
-   * @return an exception with the end of the log, which the next start deletes
+   * @return an exception with the end of the log
    */
   public EmbeddedServerException awaitEnd() {
     ChildProcess child = Objects.requireNonNull(process, "Liberty was not started");

@@ -1,13 +1,18 @@
 package org.failoverdashboard.launcher;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.ProductVersion;
 import org.failoverdashboard.common.secrets.Sha256;
@@ -15,23 +20,34 @@ import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.embedded.InstallationSecrets;
+import org.failoverdashboard.embedded.ServerRestarter;
 import org.failoverdashboard.group.GroupFiles;
 import org.failoverdashboard.group.GroupLog;
 import org.failoverdashboard.group.GroupMember;
+import org.failoverdashboard.group.PasswordRotation;
 import org.failoverdashboard.group.database.InstalledPostgres;
 import org.failoverdashboard.group.domain.GroupException;
 import org.failoverdashboard.group.domain.Heartbeat;
+import org.failoverdashboard.jdbc.PasswordFilePlugin;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
 import org.jspecify.annotations.Nullable;
 
 /** Runs an instance together with its member of the group. */
 public final class MemberInstance implements GroupMember.Instance {
+  private static final Duration MAX_RESTART_DELAY = Duration.ofMinutes(1);
+  private static final JsonMapper JSON = new JsonMapper();
+
+  private final ServerRestarter restarter = new ServerRestarter();
+  private final ScheduledExecutorService tasks =
+      Executors.newScheduledThreadPool(
+          2, Thread.ofPlatform().daemon().name("member-instance").factory());
   private final DashboardServerSettings settings;
   private final CommandContext context;
   private final GroupFiles files;
   private final Heartbeat.Installation installation;
   private @Nullable DashboardServerSettings memberSettings;
-  private @Nullable DashboardServer server;
+  private volatile @Nullable DashboardServer server;
+  private volatile InstanceHealth health;
   private boolean stopping;
 
   MemberInstance(DashboardServerSettings settings, CommandContext context) {
@@ -39,6 +55,7 @@ public final class MemberInstance implements GroupMember.Instance {
     this.context = context;
     this.files = GroupFiles.in(settings.directory());
     this.installation = installationOf(settings);
+    this.health = new InstanceHealth(context.time());
   }
 
   /** Describes what the members compare. Only digests leave the host. */
@@ -98,11 +115,14 @@ public final class MemberInstance implements GroupMember.Instance {
           "stop-member",
           () -> {
             // The instance needs the control database to hand over its lease.
-            try (member) {
+            try (member;
+                restarter) {
               stop();
             }
           });
       member.start();
+      PasswordRotation rotation = new PasswordRotation(files, member);
+      var _ = tasks.scheduleWithFixedDelay(rotation::step, 0, 500, TimeUnit.MILLISECONDS);
       memberSettings =
           settings
               .with(
@@ -116,17 +136,30 @@ public final class MemberInstance implements GroupMember.Instance {
                           .environment()
                           .getOrDefault(Setting.REDIS_URL.variable(), member.redisUrl()),
                       Setting.GROUP_STATUS.variable(),
-                      files.status().toString()))
+                      files.status().toString(),
+                      PasswordFilePlugin.FILE_VARIABLE,
+                      rotation.passwordFile().toString()))
               .with(GroupMember.databaseVariables(member.databasePort(), secrets()));
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot start this member of the group", e);
     }
-    return startServer();
+    DashboardServer first = startServer();
+    var _ = tasks.scheduleWithFixedDelay(this::checkHealth, 0, 2, TimeUnit.SECONDS);
+    restarter.watch(
+        "Liberty",
+        () -> !needsRestart(),
+        this::restart,
+        MAX_RESTART_DELAY,
+        message -> context.console().print("WARNING: " + message));
+    return first;
   }
 
-  /** Returns the server that has replaced one that ended, if any. */
-  synchronized Optional<DashboardServer> successorOf(DashboardServer ended) {
-    return Optional.ofNullable(server).filter(it -> it != ended);
+  @Override
+  public Optional<String> problem() {
+    DashboardServer current = server;
+    return current != null && !current.liberty().isRunning()
+        ? Optional.of("is not running")
+        : health.problem();
   }
 
   @Override
@@ -141,6 +174,10 @@ public final class MemberInstance implements GroupMember.Instance {
 
   @Override
   public void install(InstallationSecrets secrets) {
+    if (!secrets.hasKeys()) {
+      InstallationSecrets.update(settings.directory(), it -> it.merge(secrets));
+      return;
+    }
     DashboardServer current;
     synchronized (this) {
       InstallationSecrets stored = secrets();
@@ -149,7 +186,7 @@ public final class MemberInstance implements GroupMember.Instance {
         throw new GroupException(
             "A member has the key of an interrupted rotation, and did not replace it. Copy secrets.properties from that member to this host, and run the command again.");
       }
-      secrets.saveIn(settings.directory());
+      InstallationSecrets.update(settings.directory(), it -> it.merge(secrets));
       current = Objects.requireNonNull(server);
       if (!stopping && !current.secretKey().equals(secrets.secretKey())) {
         context.console().print("Restarting the instance with a new secret key.");
@@ -160,13 +197,54 @@ public final class MemberInstance implements GroupMember.Instance {
     current.awaitReady();
   }
 
+  private void checkHealth() {
+    // Read first, so that a late response does not count for the next process.
+    InstanceHealth checked = health;
+    Objects.requireNonNull(server)
+        .liberty()
+        .fetchHealth()
+        .ifPresent(
+            response -> checked.responded(response.statusCode() == 200, !isAlive(response.body())));
+  }
+
+  private static boolean isAlive(String healthReport) {
+    try {
+      return JSON.readTree(healthReport).findParents("name").stream()
+          .anyMatch(it ->
+              it.path("name").asText().equals("alive") && it.path("status").asText().equals("UP"));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private synchronized boolean needsRestart() {
+    return !stopping && Objects.requireNonNull(server).liberty().hasFailed();
+  }
+
+  private synchronized void restart() {
+    if (!needsRestart()) {
+      return;
+    }
+    DashboardServer failed = Objects.requireNonNull(server);
+    failed.liberty().kill();
+    if (failed.secretKey().equals(secrets().secretKey())) {
+      // Unlike a new server, this also starts on a disk with little free space.
+      health = new InstanceHealth(context.time());
+      failed.liberty().start();
+    } else {
+      startServer();
+    }
+  }
+
   private DashboardServer startServer() {
+    health = new InstanceHealth(context.time());
     server = DashboardServer.start(Objects.requireNonNull(memberSettings), context.time());
     return server;
   }
 
   private synchronized void stop() {
     stopping = true;
+    tasks.shutdown();
     if (server != null) {
       server.close();
     }

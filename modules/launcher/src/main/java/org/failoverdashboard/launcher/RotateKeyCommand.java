@@ -2,6 +2,7 @@ package org.failoverdashboard.launcher;
 
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -51,6 +52,30 @@ final class RotateKeyCommand implements LauncherCommand {
     } else {
       rotateInDataDirectory(commandContext);
     }
+    GroupFiles group = GroupFiles.in(dataOption.resolve(commandContext));
+    if (group.exists()) {
+      rotatePasswords(group, commandContext);
+    }
+  }
+
+  /** Only adds a password to the history. The members then change the roles. */
+  private static void rotatePasswords(GroupFiles group, CommandContext commandContext) {
+    GroupClient client = new GroupClient(group);
+    CliConsole console = commandContext.console();
+    if (!client.view().allAreUpgraded()) {
+      console.print(
+          "WARNING: The control database's passwords were not rotated, because a member is unavailable or not upgraded. Run the command again when all members run this release.");
+      return;
+    }
+    client.sharePasswords(InstallationSecrets.in(group.dataDirectory()).withNextPassword());
+    if (!commandContext.await(
+        Duration.ofMinutes(1),
+        Duration.ofMillis(200),
+        () -> !InstallationSecrets.in(group.dataDirectory()).hasPendingPassword())) {
+      throw new LauncherException(
+          "The key was rotated, but the control database still has its old passwords. The members change them when all are healthy and no operation runs. See ./failover group status.");
+    }
+    console.print("The control database's passwords were rotated.");
   }
 
   private void rotateFromEnvironment(CommandContext commandContext) {

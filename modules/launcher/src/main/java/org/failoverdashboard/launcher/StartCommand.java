@@ -7,7 +7,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -30,7 +29,6 @@ import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 import org.flywaydb.core.api.MigrationState;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -79,11 +77,34 @@ public final class StartCommand implements LauncherCommand {
     Path dataDir = dataOption.resolve(commandContext);
     DashboardServerSettings settings = settings(dataDir, commandContext);
     commandContext.warnAboutListenAddresses();
-    MemberInstance member =
-        GroupFiles.in(dataDir).exists() ? new MemberInstance(settings, commandContext) : null;
+    boolean isMember = GroupFiles.in(dataDir).exists();
     DashboardServer dashboardServer =
-        member == null ? startAlone(settings, commandContext) : member.start();
+        isMember
+            ? new MemberInstance(settings, commandContext).start()
+            : startAlone(settings, commandContext);
     checkControlDatabase(settings, commandContext, leaveUnreadable == OnOff.ON);
+    try {
+      reportStartup(dashboardServer, settings, commandContext);
+      if (!isMember) {
+        throw dashboardServer.liberty().awaitEnd();
+      }
+    } catch (EmbeddedServerException failure) {
+      if (!ShutdownHook.isShuttingDown()) {
+        if (!isMember) {
+          throw failure;
+        }
+        // The group still needs this member's vote and data, and the member restarts Liberty.
+        commandContext.console().print("WARNING: " + failure.getMessage());
+      }
+    }
+    ShutdownHook.await();
+  }
+
+  private void reportStartup(
+      DashboardServer dashboardServer,
+      DashboardServerSettings settings,
+      CommandContext commandContext) {
+    Path dataDir = dataOption.resolve(commandContext);
     CliConsole console = commandContext.console();
     boolean ready =
         console.stepWithResult("Starting Failover Dashboard", dashboardServer::awaitUsable);
@@ -121,7 +142,6 @@ public final class StartCommand implements LauncherCommand {
                     : dashboardServer.metricsPassword(),
                 resolveRealPath(dataDir),
                 dataOption.directory != null ? " --data " + resolveRealPath(dataDir) : ""));
-    awaitEnd(dashboardServer, member);
   }
 
   private static DashboardServer startAlone(
@@ -131,20 +151,6 @@ public final class StartCommand implements LauncherCommand {
     ShutdownHook.register("stop-program", server::close);
     server.restartServersOnExit(message -> commandContext.console().print("WARNING: " + message));
     return server;
-  }
-
-  /** A member replaces its server for a key rotation. */
-  private static void awaitEnd(DashboardServer server, @Nullable MemberInstance member) {
-    EmbeddedServerException exitFailure = server.liberty().awaitEnd();
-    if (ShutdownHook.isShuttingDown()) {
-      ShutdownHook.await();
-    } else {
-      awaitEnd(
-          Optional.ofNullable(member)
-              .flatMap(it -> it.successorOf(server))
-              .orElseThrow(() -> exitFailure),
-          member);
-    }
   }
 
   /** Resolves symbolic links, so that the user backs up the data and not a link. */
