@@ -135,7 +135,10 @@ install_prerequisites() {
       /usr/bin/python3 -c 'import etcd' 2>/dev/null || need "$purpose" python3-etcd
       need "$purpose" patroni
       ;;
-    upgrade) need_previous_release ;;
+    upgrade)
+      need_postgres "$purpose"
+      need_previous_release
+      ;;
     packages)
       need_hosts "$purpose"
       need "$purpose" curl

@@ -68,7 +68,9 @@ class PasswordRotationIT {
     losesThePrimaryBeforeTheOthersNoticeTheChange();
     electsWithAStandbyThatHasNotReplayedTheChange();
 
-    assertThat(secrets("a").controlPassword()).isEqualTo(secrets("b").controlPassword()).isEqualTo(secrets("c").controlPassword());
+    assertThat(secrets("a").controlPassword())
+        .isEqualTo(secrets("b").controlPassword())
+        .isEqualTo(secrets("c").controlPassword());
     String url =
         "jdbc:postgresql://127.0.0.1:" + group.running.get("a").databasePort() + "/postgres";
     assertThatThrownBy(() -> DriverManager.getConnection(url, "postgres", first).close())
