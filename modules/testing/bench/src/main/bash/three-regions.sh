@@ -62,6 +62,8 @@ conninfo() { echo "host=$2 port=620$1 user=replicator password=$PGPASSWORD sslmo
 run_java() {
   local target=$repository/modules/$1/target
   touch "$DATA/failover.conf"
+  # It is the password of the clusters, not that of a group's control database.
+  unset PGPASSWORD
   FAILOVER_SECRET_KEY=$(printf %32s bench | base64) FAILOVER_INSTANCE=$region FAILOVER_INSTANCE_REGION=$region \
     FAILOVER_HTTP_HOST='*' FAILOVER_HTTP_PORT=9080 FAILOVER_TUNING=small FAILOVER_CONF=$DATA PATH=$PATH:${script%/*} \
     exec nice nsenter "--net=/run/netns/$region" "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED \
@@ -84,6 +86,22 @@ instance_runs() { [ -e "$DATA/instance.pid" ] && kill -0 "$(cat "$DATA/instance.
 
 signal_region() { ip netns pids "$region" | xargs -r kill "-$1" || true; }
 
+# eventually FAILURE COMMAND...
+eventually() {
+  until "${@:2}"; do
+    [ $SECONDS -lt 30 ] || die "The fault was not injected: $1."
+    sleep 0.05
+  done
+}
+
+instance_exited() { ! instance_runs; }
+control_postmaster() { head -n 1 "$DATA/instance/group/postgres/postmaster.pid"; }
+kill_control_postmaster() { kill -KILL "$(control_postmaster)"; }
+
+# The newest rule comes first, so that it counts packets that an older one would also drop.
+drop() { echo "insert rule ip regions faults $* counter drop comment \"$region\";"; }
+has_dropped() { [[ $(nft list chain ip regions faults) =~ bytes\ [1-9][0-9]*\ drop\ comment\ \"$region ]]; }
+
 rejoin_command="three-regions.sh rejoin {node} {primary_host} {primary_port}"
 
 # A member runs its control plane and its instance in one process.
@@ -103,7 +121,16 @@ if [ "$CONTROL_PLANE" = group ]; then
     stop-control-plane) touch "$DATA/stopping" && exec kill "$(cat "$DATA/instance.pid")" ;;
     kill | kill-instance) touch "$DATA/stopping" ;;
     switch-control-primary) run_failover group switchover "$region" ;;
-    kill-postgres) pkill -KILL -f "postgres -D $DATA/instance/" || true && exit ;;
+    kill-postgres) eventually "PostgreSQL does not run" kill_control_postmaster && exit ;;
+    crash-control-primary) # With unsent WAL, it is elected again.
+      pid=$(control_postmaster)
+      pkill -STOP -P "$pid" -f walsender
+      sleep 0.3
+      kill -STOP "$pid"
+      pkill -KILL -P "$pid"
+      kill -KILL "$pid"
+      exit
+      ;;
     lose-data) exec rm -r "$DATA/instance/group/postgres" ;;
   esac
 fi
@@ -222,9 +249,13 @@ SQL
     ;;
   kill-instance) kill -KILL "$(cat "$DATA/instance.pid")" ;;
   kill) while pids=$(ip netns pids "$region") && [ -n "$pids" ]; do xargs kill -KILL <<<"$pids" || true; done ;;
-  isolate) nft "add rule ip regions faults iifname $region drop; add rule ip regions faults oifname $region drop" ;;
+  isolate) nft "$(drop iifname "$region") $(drop oifname "$region")" ;;
   block-control-database) nft "add rule ip regions faults iifname $region tcp dport { 5432, 9470 } drop" ;;
-  split) nft "add rule ip regions faults ip saddr $HOST ip daddr 10.0.$(($2 % 3 + 1)).2 drop" ;;
+  split) nft "$(drop ip saddr "$HOST" ip daddr "10.0.$(($2 % 3 + 1)).2")" ;;
+  require-instance) instance_runs || die "The fault was not injected: the instance had already exited." ;;
+  await-drop) eventually "no packet was dropped" has_dropped ;;
+  await-exit) eventually "the instance still runs" instance_exited ;;
+  await-frozen) eventually "the instance still runs" grep -q '(stopped)' "/proc/$(cat "$DATA/instance.pid")/status" ;;
   freeze) signal_region STOP ;;
   resume) signal_region CONT ;;
   reconnect) nft flush chain ip regions faults ;;

@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.regions;
 
+import java.util.Optional;
 import static org.failoverdashboard.bench.regions.ReferenceDeployment.REGIONS;
 
 import java.io.IOException;
@@ -22,10 +23,13 @@ import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 
 /**
- * Implements {@code ./failover bench group}: random faults on three distant members while each one
- * writes. It fails on a lost commit, a second writer or a group that does not heal.
+ * Implements {@code ./failover bench group}: faults on three distant members while each one writes, at random moments and at each step of an election. It fails on a lost commit, a second writer, a group that does not continue or heal, and a fault that was not injected.
  */
 public final class GroupBench {
+  private static final String USAGE = "Usage: ./failover bench group [--rounds N] [--seed N] [--step begun,reported,elected,promoted,streaming,confirmed,rebuild]";
+  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(45);
+  private static final int ATTEMPTS = 4;
+
   private enum Fault {
     POWER,
     ISOLATE,
@@ -37,34 +41,38 @@ public final class GroupBench {
     POWER_ALL
   }
 
-  private record Commit(long sentNanos, long acknowledgedNanos, long epoch) {}
+  private record Commit(int region, long sentNanos, long acknowledgedNanos, long epoch) {}
 
   private final CommandContext context;
   private final ReferenceDeployment deployment;
   private final GroupControlPlane group;
   private final Random random;
+ private final ElectionDriver driver;
 
   private GroupBench(CommandContext context, int seed) {
     this.context = context;
     this.deployment = new ReferenceDeployment(context);
     this.group = new GroupControlPlane(deployment, context.time());
     this.random = new Random(seed);
+ this.driver = new ElectionDriver(context, deployment, PacketDelay.start(List.of(90, 140, 65)));
   }
 
   public static void run(List<String> arguments, CommandContext context) {
     CliArguments options =
         CliArguments.parse(
             arguments,
-            Set.of("rounds", "seed"),
-            "Usage: ./failover bench group [--rounds N] [--seed N]");
+Set.of("rounds", "seed", "step"), USAGE);
+    boolean mixed = !options.options().containsKey("step");
+    List<ElectionStep> steps = mixed ? List.of(ElectionStep.values()) : Stream.of(options.option("step", "").split(",", -1)).map(GroupBench::parseStep).toList();
     GroupBench bench = new GroupBench(context, options.count("seed", 1));
-    PacketDelay.start(List.of(90, 140, 65));
     bench.deployment.run("delay", 1);
     bench.group.create();
     try {
       int commits = bench.verify();
+      int aimed = 0;
       for (int round = 1; round <= options.count("rounds", 50); round++) {
-        context.console().print(round + ": " + bench.runRound());
+        String result = mixed && round % 3 == 0 ? bench.runRandomRound() : bench.runAimedRound(steps, aimed++);
+context.console().print(round + ": " + result);
         commits = bench.verify();
       }
       context
@@ -77,10 +85,77 @@ public final class GroupBench {
     }
   }
 
-  /** A second fault follows in half of the rounds, while the group reacts to the first. */
-  private String runRound() {
+  private static ElectionStep parseStep(String name) {
+    return Stream.of(ElectionStep.values()).filter(it -> it.name().equalsIgnoreCase(name)).findFirst()
+        .orElseThrow(() -> new LauncherException("There is no step '%s'. %s".formatted(name, USAGE)));
+  }
+
+  /** Four passes hit each step on the winner and another member, after a crash and a switchover. */
+  private String runAimedRound(List<ElectionStep> steps, int number) throws IOException {
+    ElectionStep step = steps.get(number % steps.size());
+    int pass = number / steps.size();
+    for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+      driver.request(driver.primary(), "fill", "");
+      requireCommits(REGIONS, "filling a segment");
+      boolean onWinner = pass % 2 == 0;
+      Optional<String> result = step == ElectionStep.REBUILD ? failInRebuild(pass) : failInElection(step, onWinner, pass % 4 == 0 || pass % 4 == 3);
+      if (result.isPresent()) {
+        return result.get();
+      }
+      driver.release();
+      context.console().print(repair("Attempt %d missed %s and does not count".formatted(attempt, step)));
+    }
+    throw new LauncherException("No fault was injected at %s in %d attempts. See the logs in target/bench/three-regions.".formatted(step, ATTEMPTS));
+  }
+
+  private Optional<String> failInElection(ElectionStep step, boolean onWinner, boolean crash) throws IOException {
     long start = context.time().nanoTime();
-    int primary = REGIONS.stream().filter(group::hasPrimary).findFirst().orElse(1);
+    int successor = crash ? driver.primary() : pick(ReferenceDeployment.otherRegions(driver.primary()));
+    Optional<Integer> victim = driver.suspendInElection(step, onWinner ? 0 : 1 + random.nextInt(2), successor);
+    if (victim.isEmpty()) {
+      return Optional.empty();
+    }
+    String description = "%s (%s) at %s after a %s".formatted(injectAt(step, victim.get()), onWinner ? "winner" : "other", step, crash ? "crash" : "switchover");
+    return Optional.of(repair(continueWithout(victim.get(), description, start)));
+  }
+
+  private Optional<String> failInRebuild(int pass) throws IOException {
+    long start = context.time().nanoTime();
+    List<Integer> standbys = ReferenceDeployment.otherRegions(driver.primary());
+    int rebuilding = standbys.getFirst();
+    int victim = List.of(driver.primary(), rebuilding, standbys.getLast()).get(pass % 3);
+    if (driver.suspendInRebuild(rebuilding, victim).isEmpty()) {
+      return Optional.empty();
+    }
+    String description = "%s (%s) at REBUILD of %d".formatted(injectAt(ElectionStep.REBUILD, victim), standbys.contains(victim) ? "other" : "primary", rebuilding);
+    if (standbys.contains(victim)) {
+      return Optional.of(repair(continueWithout(victim, description, start)));
+    }
+    // The one remaining copy may lack commits, so the group must wait for the repair.
+    context.pause(Duration.ofSeconds(4));
+    return Optional.of(repair(description));
+  }
+
+  private String injectAt(ElectionStep step, int suspended) throws IOException {
+    Fault fault = pick(switch (step) {
+      // After other faults, the host would still send the rest from its socket buffers.
+      case STREAMING -> List.of(Fault.POWER, Fault.ISOLATE);
+      // PostgreSQL runs on every member at these steps.
+      case REPORTED, CONFIRMED -> List.of(Fault.POWER, Fault.ISOLATE, Fault.FREEZE, Fault.KILL_POSTGRES);
+      default -> List.of(Fault.POWER, Fault.ISOLATE, Fault.FREEZE);
+    });
+    inject(fault, suspended);
+    driver.release();
+    if (fault != Fault.FREEZE) {
+      deployment.run("resume", suspended);
+    }
+    return fault + " " + suspended;
+  }
+
+  /** A second fault follows in half of the rounds, while the group reacts to the first. */
+  private String runRandomRound() throws IOException {
+    long start = context.time().nanoTime();
+    int primary = driver.primary();
     int region = random.nextBoolean() ? primary : pick(REGIONS);
     Fault first = pick(List.of(Fault.values()));
     inject(first, region);
@@ -93,12 +168,37 @@ public final class GroupBench {
       inject(second, other);
       description += ", %s %d".formatted(second, other);
       context.pause(Duration.ofMillis(random.nextInt(4_000)));
+    } else if (first == Fault.SPLIT) {
+      context.pause(Duration.ofSeconds(2));
+      // Only this member still reaches both others.
+      requireCommits(List.of((region + 1) % 3 + 1), description);
     } else if (first != Fault.POWER_ALL) {
-      context.pause(Duration.ofSeconds(1));
-      awaitCommit();
-      description +=
-          String.format(Locale.ROOT, ", longest pause %.1f s", longestPause(start) / 1e9);
+      if (first == Fault.STOP) {
+        deployment.run("await-exit", region);
+      }
+      description = continueWithout(region, description, start);
     }
+    return repair(description);
+  }
+
+  private String continueWithout(int region, String description, long start) throws IOException {
+    context.pause(Duration.ofSeconds(1));
+    requireCommits(ReferenceDeployment.otherRegions(region), description);
+    return description + String.format(Locale.ROOT, ", longest pause %.1f s", longestPause(start) / 1e9);
+  }
+
+  private void requireCommits(List<Integer> regions, String cause) throws IOException {
+    long now = context.time().nanoTime();
+    if (!context.await(COMMIT_TIMEOUT, Duration.ofMillis(250), () -> commits().stream().filter(it -> it.sentNanos() > now).map(Commit::region).toList().containsAll(regions))) {
+      String failure = "The regions %s did not all commit within %d s after %s.".formatted(regions, COMMIT_TIMEOUT.toSeconds(), cause);
+      context.console().print(failure + " Checking for lost commits.");
+      repair(cause);
+      verify();
+      throw new LauncherException(failure);
+    }
+  }
+
+  private String repair(String description) {
     long repaired = context.time().nanoTime();
     deployment.run("reconnect", 1);
     REGIONS.forEach(it -> deployment.run("resume", it));
@@ -112,13 +212,15 @@ public final class GroupBench {
         (context.time().nanoTime() - repaired) / 1e9);
   }
 
+  /** A command fails if it has no effect. */
   private void inject(Fault fault, int region) {
+ deployment.run("require-instance", region);
     List<String> commands =
         switch (fault) {
           case POWER, POWER_ALL -> List.of("isolate", "kill");
-          case ISOLATE -> List.of("isolate");
-          case SPLIT -> List.of("split");
-          case FREEZE -> List.of("freeze");
+          case ISOLATE -> List.of("isolate", "await-drop");
+          case SPLIT -> List.of("split", "await-drop");
+          case FREEZE -> List.of("freeze", "await-frozen");
           case KILL_POSTGRES -> List.of("kill-postgres");
           case STOP -> List.of("stop-control-plane");
           case LOSE_DATA -> List.of("kill", "lose-data");
@@ -150,9 +252,9 @@ public final class GroupBench {
   private int verify() throws IOException {
     deployment.await("a protected group", group::hasTwoStandbys);
     List<Commit> commits = commits();
-    Path directory = deployment.dataDirectory(pick(REGIONS));
-    Path request = Files.writeString(directory.resolve("dump-requested"), "");
-    deployment.await("the stored commits", () -> Files.notExists(request));
+    int region = pick(REGIONS);
+ driver.request(region, "dump", "");
+ Path directory = deployment.dataDirectory(region);
     Set<String> stored = Set.copyOf(Files.readAllLines(directory.resolve("stored")));
     long lost =
         commits.stream().filter(it -> !stored.contains(Long.toString(it.sentNanos()))).count();
@@ -187,7 +289,7 @@ public final class GroupBench {
             .forEach(it ->
                 commits.add(
                     new Commit(
-                        Long.parseLong(it[0]), Long.parseLong(it[1]), Long.parseLong(it[2]))));
+                        region, Long.parseLong(it[0]), Long.parseLong(it[1]), Long.parseLong(it[2]))));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.regions;
 
+import java.util.function.Predicate;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
@@ -53,6 +54,7 @@ public final class PacketDelay {
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
   private final List<Integer> roundTripMillis;
   private final int tunFd;
+ private volatile Predicate<byte[]> filter = _ -> true;
 
   private PacketDelay(List<Integer> roundTripMillis) {
     this.roundTripMillis = roundTripMillis;
@@ -77,11 +79,15 @@ public final class PacketDelay {
    *
    * @param roundTripMillis between the regions 1 and 2, 1 and 3, and 2 and 3
    */
-  static void start(List<Integer> roundTripMillis) {
-    Thread.ofPlatform()
-        .daemon()
-        .name("packet-delay")
-        .start(new PacketDelay(roundTripMillis)::receivePackets);
+  static PacketDelay start(List<Integer> roundTripMillis) {
+    PacketDelay delay = new PacketDelay(roundTripMillis);
+    Thread.ofPlatform().daemon().name("packet-delay").start(delay::receivePackets);
+    return delay;
+  }
+
+  /** One thread applies the filter, after the delay. */
+  void filter(Predicate<byte[]> admits) {
+    filter = admits;
   }
 
   private void receivePackets() {
@@ -100,10 +106,10 @@ public final class PacketDelay {
   }
 
   private void sendPacket(byte[] packet) {
-    nativeWrite.call(tunFd, sendBuffer.copyFrom(MemorySegment.ofArray(packet)), packet.length);
+if (filter.test(packet)) { nativeWrite.call(tunFd, sendBuffer.copyFrom(MemorySegment.ofArray(packet)), packet.length); }
   }
 
-  private static <T> T bindFunction(Class<T> type, String name, FunctionDescriptor signature) {
+  static <T> T bindFunction(Class<T> type, String name, FunctionDescriptor signature) {
     Linker linker = Linker.nativeLinker();
     return MethodHandleProxies.asInterfaceInstance(
         type, linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature));

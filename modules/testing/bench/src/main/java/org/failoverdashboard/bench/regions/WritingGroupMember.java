@@ -1,5 +1,10 @@
 package org.failoverdashboard.bench.regions;
 
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.ValueLayout;
+import java.util.concurrent.ThreadLocalRandom;
+import org.failoverdashboard.group.GroupClient;
+import org.failoverdashboard.group.network.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +38,13 @@ public record WritingGroupMember(InstallationSecrets secrets, Heartbeat.Installa
   private static final String INSERT_SQL =
       "insert into commit values (?, repeat('x', 500)) returning (select max(epoch) from control_epoch)";
 
+  private static final int SIGSTOP = 19;
+
+  /** raise(3). */
+  public interface Raise {
+    int call(int signal);
+  }
+
   public static void main(String[] arguments) throws Exception {
     Time time = new SystemTime();
     Path data = Path.of(arguments[0]);
@@ -51,6 +63,7 @@ public record WritingGroupMember(InstallationSecrets secrets, Heartbeat.Installa
             time);
     ShutdownHook.register("stop-member", member::close);
     member.start();
+    Thread.ofPlatform().daemon().start(() -> serveRequests(member, files, time));
     while (true) {
       try (Connection connection =
           DriverManager.getConnection(
@@ -83,7 +96,52 @@ public record WritingGroupMember(InstallationSecrets secrets, Heartbeat.Installa
             Sql.list(connection, "select id from commit", row -> row.getString(1)));
         Files.delete(data.resolve("dump-requested"));
       }
+      if (Files.exists(data.resolve("fill-requested"))) {
+        fillSegment(connection);
+        Files.delete(data.resolve("fill-requested"));
+      }
       time.sleep(Duration.ofMillis(20));
+    }
+  }
+
+  /** The bytes are random, because the tunnel compresses. Old rows would prolong each rebuild. */
+  private static void fillSegment(Connection connection) throws SQLException {
+    byte[] bytes = new byte[SegmentTransfer.SEGMENT_BYTES * 6 / 10];
+    ThreadLocalRandom.current().nextBytes(bytes);
+    Sql.execute(connection, "create table if not exists filler (bytes bytea)", "truncate filler", "select pg_switch_wal()");
+    Sql.update(connection, "insert into filler values (?)", (Object) bytes);
+  }
+
+  private static void serveRequests(GroupMember member, GroupFiles files, Time time) {
+    Raise raise = PacketDelay.bindFunction(Raise.class, "raise", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+    // The first call takes longer than some steps.
+    raise.call(0);
+    Path suspend = files.dataDirectory().resolve("suspend-requested");
+    Path accepted = files.dataDirectory().resolve("suspend-accepted");
+    Path switchover = files.dataDirectory().resolve("switchover-requested");
+    try {
+      String self = files.self().id();
+      ElectionStep.Target target = null;
+      while (true) {
+        if (Files.exists(suspend)) {
+          target = Json.read(Files.readString(suspend), ElectionStep.Target.class);
+          Files.move(suspend, accepted);
+        }
+        if (Files.exists(switchover)) {
+          String name = Files.readString(switchover);
+          Files.delete(switchover);
+          Thread.ofPlatform().daemon().start(() -> new GroupClient(files).change(view -> view.switchOver(name)));
+        }
+        if (Files.notExists(accepted)) {
+          target = null;
+        } else if (target != null && target.isReached(member.view(), self)) {
+          raise.call(SIGSTOP);
+          target = null;
+        }
+        time.sleep(Duration.ofMillis(target == null ? 50 : 2));
+      }
+    } catch (IOException | InterruptedException e) {
+      throw new IllegalStateException("Cannot serve the benchmark's requests.", e);
     }
   }
 
