@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.regions;
 
+import org.failoverdashboard.group.domain.Epoch;
 import java.util.Optional;
 import static org.failoverdashboard.bench.regions.ReferenceDeployment.REGIONS;
 
@@ -98,7 +99,9 @@ context.console().print(round + ": " + result);
       driver.request(driver.primary(), "fill", "");
       requireCommits(REGIONS, "filling a segment");
       boolean onWinner = pass % 2 == 0;
-      Optional<String> result = step == ElectionStep.REBUILD ? failInRebuild(pass) : failInElection(step, onWinner, pass % 4 == 0 || pass % 4 == 3);
+      // A crashed primary that loses the election is rebuilt, and so never streams the segment.
+      boolean crash = (pass % 4 == 0 || pass % 4 == 3) && attempt <= 2;
+      Optional<String> result = step == ElectionStep.REBUILD ? failInRebuild(pass) : failInElection(step, onWinner, crash);
       if (result.isPresent()) {
         return result.get();
       }
@@ -115,7 +118,8 @@ context.console().print(round + ": " + result);
     if (victim.isEmpty()) {
       return Optional.empty();
     }
-    String description = "%s (%s) at %s after a %s".formatted(injectAt(step, victim.get()), onWinner ? "winner" : "other", step, crash ? "crash" : "switchover");
+    String winner = step.phase == Epoch.Phase.ELECTION ? "likely winner" : "winner";
+    String description = "%s (%s) at %s after a %s".formatted(injectAt(step, victim.get()), onWinner ? winner : "other", step, crash ? "crash" : "switchover");
     return Optional.of(repair(continueWithout(victim.get(), description, start)));
   }
 
