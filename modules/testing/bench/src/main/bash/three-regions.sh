@@ -62,8 +62,6 @@ conninfo() { echo "host=$2 port=620$1 user=replicator password=$PGPASSWORD sslmo
 run_java() {
   local target=$repository/modules/$1/target
   touch "$DATA/failover.conf"
-  # It is the password of the clusters, not that of a group's control database.
-  unset PGPASSWORD
   FAILOVER_SECRET_KEY=$(printf %32s bench | base64) FAILOVER_INSTANCE=$region FAILOVER_INSTANCE_REGION=$region \
     FAILOVER_HTTP_HOST='*' FAILOVER_HTTP_PORT=9080 FAILOVER_TUNING=small FAILOVER_CONF=$DATA PATH=$PATH:${script%/*} \
     exec nice nsenter "--net=/run/netns/$region" "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED \

@@ -134,7 +134,9 @@ public final class ChildProcess {
   /** The last lines it printed. */
   public String logTail() {
     try (RandomAccessFile file = new RandomAccessFile(logFile.toFile(), "r")) {
-      file.seek(Math.max(logStartOffset, file.length() - LOG_TAIL_BYTES));
+      // A rotation may have truncated the file.
+      long start = logStartOffset > file.length() ? 0 : logStartOffset;
+      file.seek(Math.max(start, file.length() - LOG_TAIL_BYTES));
       byte[] tailBytes = new byte[Math.toIntExact(file.length() - file.getFilePointer())];
       file.readFully(tailBytes);
       List<String> lines = new String(tailBytes, StandardCharsets.UTF_8).lines().toList();

@@ -66,8 +66,13 @@ record PostgresBinaries(Path home) {
     List<String> command = new ArrayList<>();
     command.add(home.resolve("bin").resolve(program).toString());
     command.addAll(arguments);
+    // An inherited password would override a standby's password file.
     return ChildProcess.start(
-        settings.user(), command, Map.of("LC_ALL", "C"), Path.of("/"), settings.log());
+        settings.user(),
+        command,
+        Map.of("LC_ALL", "C", "PGPASSWORD", ""),
+        Path.of("/"),
+        settings.log());
   }
 
   private static void untar(InputStream archive, Path target) throws IOException {

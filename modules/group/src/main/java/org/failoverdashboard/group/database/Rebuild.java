@@ -181,7 +181,7 @@ record Rebuild(
         ChildProcess.start(
             settings().user(),
             List.of(command),
-            Map.of("LC_ALL", "C", "PGOPTIONS", "-c wal_sender_timeout=1min"),
+            Map.of("LC_ALL", "C", "PGPASSWORD", "", "PGOPTIONS", "-c wal_sender_timeout=1min"),
             Path.of("/"),
             settings().log());
     while (!process.awaitExit(POLL_INTERVAL)) {
