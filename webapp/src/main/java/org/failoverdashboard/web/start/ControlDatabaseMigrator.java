@@ -14,6 +14,7 @@ import jakarta.enterprise.concurrent.ManagedThreadFactoryDefinition;
 import jakarta.enterprise.event.Event;
 import jakarta.inject.Inject;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URL;
 import java.sql.SQLException;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabase.ControlDatabaseReady;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.threads.ManagedThreads;
 import org.failoverdashboard.common.time.Backoff;
@@ -158,6 +160,9 @@ public class ControlDatabaseMigrator {
                 + " that release.");
         return false;
       }
+      if (!canCommit()) {
+        return false;
+      }
       flyway.migrate();
       new ControlDatabaseSetup(ownerDataSource, appDataSource).apply(retentionDays);
       return true;
@@ -197,6 +202,25 @@ public class ControlDatabaseMigrator {
       System.getLogger(ControlDatabaseMigrator.class.getName())
           .log(System.Logger.Level.ERROR, "Cannot start from the local inventory copy", failure);
     }
+  }
+
+  /**
+   * Tests a commit with the application's short timeout. On a server that has lost its synchronous
+   * standbys, the owner's connection would wait for 30 minutes, and nothing would be monitored.
+   */
+  private boolean canCommit() {
+    try {
+      Sql.execute(appDataSource, "select pg_logical_emit_message(true, 'failover-dashboard', '')");
+    } catch (SQLException failure) {
+      // The migration reports other errors, such as a rejected login, with their remedy.
+      if (rootCause(failure) instanceof SocketTimeoutException) {
+        state.markWaiting(
+            "The control database does not complete commits. Check its synchronous standbys.");
+        reportOutage(failure);
+        return false;
+      }
+    }
+    return true;
   }
 
   private static Throwable rootCause(Throwable failure) {
