@@ -140,6 +140,21 @@ public record DecisionContext(
         hooks);
   }
 
+  /** Returns a copy in which no failover is in progress. */
+  public DecisionContext withoutRunningFailover() {
+    return new DecisionContext(
+        leading,
+        controlDatabaseUp,
+        false,
+        sinceStart,
+        sinceLastFailover,
+        storm,
+        order,
+        unfenced,
+        electors,
+        hooks);
+  }
+
   /** Returns a copy with the given mass failure; null for none. */
   public DecisionContext withMassFailure(@Nullable MassFailure massFailure) {
     return new DecisionContext(

@@ -164,7 +164,7 @@ public record DecisionSnapshot(
         newObservations, diagnosis, votes, circumstances, nowNanos, drawbacks, caughtUp);
   }
 
-  private DecisionSnapshot withContext(DecisionContext context) {
+  public DecisionSnapshot withContext(DecisionContext context) {
     return new DecisionSnapshot(
         observations, diagnosis, votes, context, nowNanos, drawbacks, caughtUp);
   }

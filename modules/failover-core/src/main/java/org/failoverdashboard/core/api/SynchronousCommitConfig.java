@@ -26,6 +26,9 @@ public record SynchronousCommitConfig(
   /** The settings changed recently, so the synchronous standbys may lack earlier commits. */
   public static final String RECENTLY_CHANGED = "lately";
 
+  /** The level in an emergency failover, if another instance may have changed the settings. */
+  public static final String POSSIBLY_OUTDATED = "outdated";
+
   /** The primary was never seen. */
   public static final SynchronousCommitConfig UNKNOWN =
       new SynchronousCommitConfig("", "", List.of());

@@ -222,6 +222,9 @@ public final class DataLossEstimator {
     if (preFailoverTopology.waited().standbyNames().isBlank()) {
       return "replication is asynchronous";
     }
+    if (level.equals(SynchronousCommitConfig.POSSIBLY_OUTDATED)) {
+      return "without the control database, it is unknown which standbys confirmed the last commits";
+    }
     if (level.equals(SynchronousCommitConfig.RECENTLY_CHANGED)) {
       return "the synchronous replication settings took effect only recently, and too few"
           + " standbys are known to have the earlier commits";

@@ -75,7 +75,13 @@ public record DecisionFacts(
   }
 
   private static DecisionFacts of(DecisionSnapshot snapshot, FailoverGuard.Vetoes guards) {
-    PreFailoverTopology preFailoverTopology = electorate(snapshot).orElse(null);
+    return of(snapshot, guards, electorate(snapshot).orElse(null));
+  }
+
+  static DecisionFacts of(
+      DecisionSnapshot snapshot,
+      FailoverGuard.Vetoes guards,
+      @Nullable PreFailoverTopology preFailoverTopology) {
     List<NodeObservations> writableNodes =
         snapshot.observations().nodes().stream()
             .filter(node -> acceptsWrites(snapshot, node))

@@ -66,7 +66,7 @@ public enum FailoverGuard {
           context(snapshot).controlDatabaseUp()
               ? null
               : "the control database is unavailable, and a failover cannot start without"
-                  + " it; if you promote a standby yourself, clients are routed to it"),
+                  + " it; to promote a standby now, run failover emergency-failover on an instance's host"),
 
   WARM_UP(
       "wait, or fail over manually",

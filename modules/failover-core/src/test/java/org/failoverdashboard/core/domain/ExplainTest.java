@@ -79,8 +79,7 @@ class ExplainTest {
     assertThat(decision.vetoes())
         .extracting(GuardVeto::guard)
         .containsExactly("control-database-down");
-    assertThat(decision.reason())
-        .contains("if you promote a standby yourself, clients are routed to it");
+    assertThat(decision.reason()).contains("run failover emergency-failover");
   }
 
   @Test
