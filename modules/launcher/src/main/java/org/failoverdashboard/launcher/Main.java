@@ -35,6 +35,7 @@ public final class Main {
                   AddCommand.class,
                   StartCommand.class,
                   GroupCommand.class,
+                  EmergencyFailoverCommand.class,
                   ServeCommand.class,
                   ServicesCommand.class,
                   BackupCommand.class,

@@ -5,21 +5,28 @@ import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.tasks.PeriodicTask;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.EmergencyRequest;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.failover.internal.clients.PollSharing;
+import org.failoverdashboard.failover.internal.emergency.EmergencyFailoverService;
+import org.failoverdashboard.failover.internal.emergency.EmergencyJournal;
+import org.failoverdashboard.failover.internal.emergency.EmergencySocket;
 import org.failoverdashboard.failover.internal.instances.AgentAddressStore;
 import org.failoverdashboard.failover.internal.instances.InstanceHeartbeat;
 import org.failoverdashboard.failover.internal.instances.ReservedConnections;
@@ -43,6 +50,26 @@ final class FailoverEnvironment {
   @Singleton
   ReservedConnections reservedConnections() {
     return new ReservedConnections(reservedPool);
+  }
+
+  @Produces
+  @Singleton
+  static EmergencyJournal emergencyJournal(SecretCipher cipher) {
+    return new EmergencyJournal(
+        Path.of(System.getProperty("server.output.dir"), "emergency"), cipher);
+  }
+
+  @Produces
+  static PeriodicTask emergencySocketTask(EmergencyFailoverService service, ThreadFactory threads) {
+    EmergencySocket socket =
+        new EmergencySocket(
+            Path.of(System.getProperty("server.output.dir"), EmergencyRequest.SOCKET),
+            service,
+            threads);
+    return new PeriodicTask("accept-emergency-requests", Duration.ofMillis(500), socket::accept)
+        .atStartup()
+        .triggeredBy(PeriodicTask.Trigger.VIRTUAL_THREAD)
+        .onStop(socket::close);
   }
 
   /** The launcher merges all settings into the environment. Their names vary by cluster. */

@@ -24,6 +24,7 @@ import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.fleet.PendingWorkDispatcher;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.failover.api.FailoverCapability;
+import org.failoverdashboard.failover.internal.emergency.EmergencyJournal;
 import org.failoverdashboard.failover.internal.instances.LeaderLease;
 import org.failoverdashboard.failover.internal.operations.DefaultOperationService;
 import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository;
@@ -67,6 +68,7 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
   private final LeaderLease lease;
   private final PendingWorkDispatcher workDispatcher;
   private final SupervisorFactory supervisors;
+  private final EmergencyJournal emergencies;
   private final ThreadFactory threads;
   private final Map<ClusterId, Running> running = new ConcurrentHashMap<>();
   private final RoundRobinBatcher warmUpBatcher = new RoundRobinBatcher(WARM_UP_BATCHES);
@@ -80,12 +82,14 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
       LeaderLease lease,
       PendingWorkDispatcher workDispatcher,
       SupervisorFactory supervisors,
+      EmergencyJournal emergencies,
       ThreadFactory threads) {
     this.inventory = inventory;
     this.repository = repository;
     this.lease = lease;
     this.workDispatcher = workDispatcher;
     this.supervisors = supervisors;
+    this.emergencies = emergencies;
     this.threads = threads;
   }
 
@@ -122,7 +126,10 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
   private final class SupervisorWorkReceiver implements PendingWorkDispatcher.WorkReceiver {
     @Override
     public void resume(ClusterId cluster, FailoverClaim claim) {
-      supervisor(cluster).ifPresent(supervisor -> supervisor.resume(claim));
+      // A rollback would undo the emergency failover that replaced this one.
+      if (!emergencies.isPending(cluster)) {
+        supervisor(cluster).ifPresent(supervisor -> supervisor.resume(claim));
+      }
     }
 
     @Override

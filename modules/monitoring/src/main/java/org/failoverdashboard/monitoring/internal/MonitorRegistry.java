@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -76,6 +77,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   private final String instanceName;
   private final Time time;
   private final Map<ClusterId, ClusterMonitor> monitors = new ConcurrentHashMap<>();
+  private final Map<ClusterId, NodeId> emergencyPrimaries = new ConcurrentHashMap<>();
   private final TimelineReader timelineReader;
   private final WaitEventSampler waitEvents;
   private final KeepaliveRequester keepaliveRequester;
@@ -131,8 +133,10 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
               _ ->
                   new ClusterMonitor(
                       cluster, monitoringListener, keepaliveRequester::observed, time));
-      clusterMonitor.changed(cluster);
-      clusterMonitor.setLocalCopy(usingLocalInventory);
+      NodeId promoted = emergencyPrimaries.get(cluster.id());
+      clusterMonitor.changed(
+          promoted == null ? cluster : cluster.withTerm(cluster.term(), promoted));
+      clusterMonitor.setLocalCopy(usingLocalInventory && promoted == null);
       for (Node node : cluster.nodes()) {
         nodeIds.add(node.id());
         ensureMonitored(clusterMonitor, cluster, node);
@@ -386,6 +390,17 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   @Override
   public void setFormerPrimaries(ClusterId cluster, Set<NodeId> nodes) {
     findMonitor(cluster).ifPresent(monitor -> monitor.setFormerPrimaries(nodes));
+  }
+
+  @Override
+  public void setEmergencyPrimary(ClusterId cluster, @Nullable NodeId primary) {
+    NodeId previous =
+        primary == null
+            ? emergencyPrimaries.remove(cluster)
+            : emergencyPrimaries.put(cluster, primary);
+    if (!Objects.equals(previous, primary)) {
+      reconcile();
+    }
   }
 
   @Override

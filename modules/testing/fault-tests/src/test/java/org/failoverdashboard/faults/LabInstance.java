@@ -4,6 +4,7 @@ import jakarta.enterprise.event.Event;
 import jakarta.enterprise.inject.se.SeContainer;
 import jakarta.enterprise.util.TypeLiteral;
 import java.lang.reflect.Type;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -38,6 +39,8 @@ import org.failoverdashboard.failover.api.SwitchoverPermission;
 import org.failoverdashboard.failover.api.SwitchoverScheduler;
 import org.failoverdashboard.failover.api.TakeoverService;
 import org.failoverdashboard.failover.internal.FailoverLifecycle;
+import org.failoverdashboard.failover.internal.emergency.EmergencyFailoverService;
+import org.failoverdashboard.failover.internal.emergency.EmergencyJournal;
 import org.failoverdashboard.failover.internal.instances.LeaderLease;
 import org.failoverdashboard.failover.internal.instances.ReservedConnections;
 import org.failoverdashboard.fixtures.PlaintextCipher;
@@ -115,6 +118,11 @@ final class LabInstance implements AutoCloseable {
             Map.entry(NodeConnections.class, monitoring.connections()),
             Map.entry(Inventory.class, inventory),
             Map.entry(InventoryEditor.class, new MaintenanceEditor(inventory)),
+            Map.entry(
+                EmergencyJournal.class,
+                new EmergencyJournal(
+                    Path.of("target", "emergency", settings.name() + settings.control().port()),
+                    new PlaintextCipher())),
             Map.entry(SecretCipher.class, new PlaintextCipher()),
             Map.entry(SwitchoverPermission.class, (SwitchoverPermission) (_, _) -> true),
             Map.entry(HookSettings.class, new HookSettings(settings.hooks())),
@@ -246,6 +254,10 @@ final class LabInstance implements AutoCloseable {
 
   MaintenanceJobService maintenanceJobs() {
     return bean(MaintenanceJobService.class);
+  }
+
+  EmergencyFailoverService emergencyFailovers() {
+    return bean(EmergencyFailoverService.class);
   }
 
   SwitchoverScheduler scheduler() {

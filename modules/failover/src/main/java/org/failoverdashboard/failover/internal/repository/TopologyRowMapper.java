@@ -17,9 +17,9 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Maps the pre-failover topology to and from the columns of the {@code failover} table. */
-final class TopologyRowMapper {
+public final class TopologyRowMapper {
   /** In the order of {@link #toParameters}. */
-  static final String COLUMNS =
+  public static final String COLUMNS =
       """
       old_primary, old_position, old_timeline, synchronous_standby_names, synchronous_commit,
       receivers, receiver_names, exempt, may_live,
@@ -27,13 +27,13 @@ final class TopologyRowMapper {
       """;
 
   /** As many parameters. */
-  static final String PARAMETERS =
+  public static final String PARAMETERS =
       "?, ?, ?, ?, ?, ?::text[], ?::text[], ?::text[], ?, ?, ?, ?, ?, ?::text[], ?";
 
   private TopologyRowMapper() {}
 
   /** For the {@link #PARAMETERS}. */
-  static @Nullable Object[] toParameters(PreFailoverTopology preFailoverTopology) {
+  public static @Nullable Object[] toParameters(PreFailoverTopology preFailoverTopology) {
     ManualFailoverRequest failoverRequest = preFailoverTopology.order();
     NodeId target = failoverRequest == null ? null : failoverRequest.target();
     return new @Nullable Object[] {

@@ -62,6 +62,14 @@ public interface MonitoringService {
   /** Sets the recorded former primaries that have not rejoined. */
   default void setFormerPrimaries(ClusterId cluster, Set<NodeId> nodes) {}
 
+  /**
+   * Treats the node as the published primary on this instance, although the control database has
+   * not recorded it.
+   *
+   * @param primary null to use the inventory again
+   */
+  default void setEmergencyPrimary(ClusterId cluster, @Nullable NodeId primary) {}
+
   /** Sets the recorded failures of the rejoin command. */
   default void setRejoinFailures(ClusterId cluster, List<RejoinFailure> failures) {}
 

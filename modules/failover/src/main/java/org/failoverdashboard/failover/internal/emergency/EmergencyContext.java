@@ -1,0 +1,64 @@
+package org.failoverdashboard.failover.internal.emergency;
+
+import jakarta.inject.Inject;
+import java.time.Duration;
+import org.failoverdashboard.common.ControlDatabase;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.plan.HookRunner;
+import org.failoverdashboard.core.plan.NodeOperations;
+import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.supervise.FailoverRepository;
+import org.failoverdashboard.core.supervise.ObservedNodeState;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.failover.internal.servers.JdbcNodeOperations;
+import org.failoverdashboard.failover.internal.servers.WalSenderBlocker;
+import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+
+/** The dependencies of an emergency failover. */
+@SingletonBean
+record EmergencyContext(
+    EmergencyJournal journal,
+    Inventory inventory,
+    ControlDatabase database,
+    Leadership leadership,
+    MonitoringService monitoring,
+    SnapshotFactory snapshots,
+    FailoverRepository repository,
+    NodeConnections connections,
+    WalSenderBlocker walSenderBlocker,
+    ParallelExecutor executor,
+    HookRunner hooks,
+    EventEmitter emitter,
+    Time time) {
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+
+  @Inject
+  EmergencyContext {}
+
+  boolean isDatabaseAvailable() {
+    return database.status().state() == ControlDatabase.State.READY || leadership.reachesDatabase();
+  }
+
+  NodeOperations servers(ClusterId cluster) {
+    return new JdbcNodeOperations(
+        connections, new ObservedNodeState(monitoring, cluster), walSenderBlocker, time);
+  }
+
+  DecisionSnapshot snapshot(ClusterId cluster) {
+    return snapshots.localSnapshot(monitoring.cluster(cluster).orElseThrow());
+  }
+
+  /** Probes all nodes first. */
+  DecisionSnapshot freshSnapshot(Cluster cluster) throws InterruptedException {
+    monitoring.probeNow(cluster.id(), cluster.nodes(), PROBE_TIMEOUT);
+    return snapshot(cluster.id());
+  }
+}

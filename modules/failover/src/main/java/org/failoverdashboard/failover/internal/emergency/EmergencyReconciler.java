@@ -1,0 +1,168 @@
+package org.failoverdashboard.failover.internal.emergency;
+
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.tasks.PeriodicTask;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.NodeOperations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+
+/**
+ * Upholds emergency failovers during the outage, also after a restart, and hands them to the
+ * control database when it returns.
+ */
+@SingletonBean
+final class EmergencyReconciler {
+  private final EmergencyContext context;
+  private final EmergencyStore store;
+  private volatile long availableNanos;
+
+  @Inject
+  EmergencyReconciler(EmergencyContext context, EmergencyStore store) {
+    this.context = context;
+    this.store = store;
+    this.availableNanos = context.time().nanoTime();
+  }
+
+  @Produces
+  PeriodicTask task() {
+    return new PeriodicTask(
+            "reconcile-emergency-failovers", Duration.ofMillis(250), this::reconcile)
+        .atStartup()
+        .triggeredBy(PeriodicTask.Trigger.VIRTUAL_THREAD);
+  }
+
+  Duration outageDuration() {
+    return Duration.ofNanos(context.time().nanoTime() - availableNanos);
+  }
+
+  private void reconcile() throws IOException, SQLException {
+    if (context.isDatabaseAvailable()) {
+      availableNanos = context.time().nanoTime();
+    }
+    for (ClusterId cluster :
+        context.journal().all().stream().map(EmergencyRecord::cluster).distinct().toList()) {
+      ClusterObserved observed = context.monitoring().cluster(cluster).orElse(null);
+      Lock lock = context.journal().lockOf(cluster);
+      if (observed != null && observed.observations().complete() && lock.tryLock()) {
+        try {
+          if (context.isDatabaseAvailable() && !context.inventory().isLocalCopy()) {
+            handOver(observed.observations());
+          } else {
+            uphold(observed.observations());
+          }
+        } finally {
+          lock.unlock();
+        }
+      }
+    }
+  }
+
+  private void uphold(ClusterObservations observations) throws IOException {
+    EmergencyRecord entry =
+        context.journal().of(observations.cluster().id()).reversed().stream()
+            .filter(EmergencyRecord::isPublished)
+            .findFirst()
+            .orElse(null);
+    if (entry == null) {
+      return;
+    }
+    context.monitoring().setEmergencyPrimary(entry.cluster(), entry.steps().candidate());
+    if (candidate(entry, observations).filter(NodeObservations::acceptsWrites).isPresent()) {
+      writableFormerPrimary(entry, observations)
+          .filter(node -> hasRestarted(node, entry) && !node.node().maintenance())
+          .ifPresent(node -> fence(observations.cluster(), node.node()));
+    }
+  }
+
+  private void fence(Cluster cluster, Node node) {
+    try {
+      NodeOperations.PermanentFenceResult result =
+          context.servers(cluster.id()).fencePermanently(node);
+      context
+          .emitter()
+          .write(
+              cluster.name(),
+              "cluster.stray_primary_fenced",
+              Actor.rule("stray-primary"),
+              null,
+              node.name() + " came back as a primary: fenced, " + result.describe(),
+              Map.of(
+                  "node",
+                  node.name(),
+                  "rule",
+                  "stray-primary",
+                  "sessions",
+                  result.sessions(),
+                  "closed",
+                  result.closed(),
+                  "open",
+                  result.open()));
+      context.freshSnapshot(cluster);
+    } catch (NodeOperationException failure) {
+      context.snapshots().notFenced(node.id(), failure.reason());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** The leader's rules deal with the standbys of an attempt that promoted none. */
+  private void handOver(ClusterObservations observations) throws IOException, SQLException {
+    Cluster cluster = observations.cluster();
+    for (EmergencyRecord entry : context.journal().of(cluster.id())) {
+      NodeObservations candidate = candidate(entry, observations).orElse(null);
+      if (candidate != null && (entry.isPublished() || candidate.acceptsWrites())) {
+        boolean contested =
+            writableFormerPrimary(entry, observations)
+                .filter(node -> !hasRestarted(node, entry))
+                .isPresent();
+        store.adopt(entry, cluster, candidate.node(), age(entry), contested);
+      }
+      context.journal().remove(entry);
+    }
+    context.monitoring().setEmergencyPrimary(cluster.id(), null);
+  }
+
+  private static Optional<NodeObservations> candidate(
+      EmergencyRecord entry, ClusterObservations observations) {
+    return Optional.ofNullable(entry.steps().candidate()).flatMap(observations::node);
+  }
+
+  private static Optional<NodeObservations> writableFormerPrimary(
+      EmergencyRecord entry, ClusterObservations observations) {
+    return observations
+        .node(entry.former().node())
+        .filter(NodeObservations::acceptsWrites)
+        .filter(node ->
+            node.current()
+                .filter(state ->
+                    state.timeline() <= entry.former().timeline()
+                        && state.systemIdentifier().equals(entry.former().systemIdentifier()))
+                .isPresent());
+  }
+
+  /** A primary that never stopped was only isolated, and may have served clients all along. */
+  private boolean hasRestarted(NodeObservations node, EmergencyRecord entry) {
+    return node.current()
+        .filter(state ->
+            Duration.between(state.startedAt(), state.serverClock()).compareTo(age(entry)) < 0)
+        .isPresent();
+  }
+
+  private Duration age(EmergencyRecord entry) {
+    return Duration.between(entry.startedAt(), context.time().now());
+  }
+}
