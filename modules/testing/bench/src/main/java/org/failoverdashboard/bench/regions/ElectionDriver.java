@@ -38,7 +38,8 @@ record ElectionDriver(CommandContext context, ReferenceDeployment deployment, Pa
    *
    * @param successor the target of a switchover; the primary itself for a crash of its PostgreSQL
    */
-  Optional<Integer> suspendInElection(ElectionStep step, int offset, int successor) throws IOException {
+  Optional<Integer> suspendInElection(ElectionStep step, int offset, int successor)
+      throws IOException {
     int primary = primary();
     Target target = new Target(step, files(primary).state().epoch().number() + 1, offset);
     String oldTimeline = SegmentTransfer.newestTimeline(wal(primary));
@@ -55,7 +56,10 @@ record ElectionDriver(CommandContext context, ReferenceDeployment deployment, Pa
     } else {
       request(primary, "switchover", "region" + successor);
     }
-    Search search = step == ElectionStep.STREAMING ? () -> holdStandbys(target, oldTimeline, transfer) : this::suspendedRegion;
+    Search search =
+        step == ElectionStep.STREAMING
+            ? () -> holdStandbys(target, oldTimeline, transfer)
+            : this::suspendedRegion;
     return suspend(target, search);
   }
 
@@ -80,7 +84,10 @@ record ElectionDriver(CommandContext context, ReferenceDeployment deployment, Pa
   /** Returns when the {@link WritingGroupMember} has taken the request. */
   void request(int region, String name, String content) throws IOException {
     Path directory = deployment.dataDirectory(region);
-    Path request = Files.move(Files.writeString(directory.resolve("request.new"), content), directory.resolve(name + "-requested"));
+    Path request =
+        Files.move(
+            Files.writeString(directory.resolve("request.new"), content),
+            directory.resolve(name + "-requested"));
     if (!context.await(TIMEOUT, POLL_INTERVAL, () -> Files.notExists(request))) {
       deployment.await("the answer to " + request, () -> Files.notExists(request));
     }
@@ -93,7 +100,9 @@ record ElectionDriver(CommandContext context, ReferenceDeployment deployment, Pa
       if (victim.isPresent()) {
         deployment.run("freeze", victim.get());
         Epoch epoch = files(victim.get()).state().epoch();
-        boolean filled = epoch.phase() != Epoch.Phase.PROMOTION || epoch.start().lsn() % SEGMENT_BYTES > SEGMENT_BYTES / 2;
+        boolean filled =
+            epoch.phase() != Epoch.Phase.PROMOTION
+                || epoch.start().lsn() % SEGMENT_BYTES > SEGMENT_BYTES / 2;
         boolean stillAtStep = target.matches(epoch) && search.region().equals(victim);
         return victim.filter(_ -> filled && stillAtStep);
       }
@@ -116,7 +125,8 @@ record ElectionDriver(CommandContext context, ReferenceDeployment deployment, Pa
 
   private Optional<Integer> suspendedRegion() throws IOException {
     for (int region : REGIONS) {
-      String pid = Files.readString(deployment.dataDirectory(region).resolveSibling("instance.pid"));
+      String pid =
+          Files.readString(deployment.dataDirectory(region).resolveSibling("instance.pid"));
       if (Files.readString(Path.of("/proc", pid.strip(), "status")).contains("(stopped)")) {
         return Optional.of(region);
       }
@@ -124,7 +134,8 @@ record ElectionDriver(CommandContext context, ReferenceDeployment deployment, Pa
     return Optional.empty();
   }
 
-  private Optional<Integer> holdStandbys(Target target, String oldTimeline, SegmentTransfer transfer) throws IOException {
+  private Optional<Integer> holdStandbys(
+      Target target, String oldTimeline, SegmentTransfer transfer) throws IOException {
     GroupState state = files(1).state();
     if (!target.matches(state.epoch())) {
       return Optional.empty();
@@ -133,7 +144,8 @@ record ElectionDriver(CommandContext context, ReferenceDeployment deployment, Pa
     String timeline = SegmentTransfer.newestTimeline(wal(winner));
     int held = 0;
     for (int standby : ReferenceDeployment.otherRegions(winner)) {
-      if (!timeline.equals(oldTimeline) && SegmentTransfer.isPartial(wal(standby), timeline, state.epoch().start().lsn())) {
+      if (!timeline.equals(oldTimeline)
+          && SegmentTransfer.isPartial(wal(standby), timeline, state.epoch().start().lsn())) {
         transfer.hold(standby);
         held++;
       }

@@ -42,7 +42,8 @@ enum ElectionStep {
 
     boolean isReached(GroupView view, String self) {
       Epoch current = view.state().epoch();
-      List<String> reported = current.voters().stream().filter(it -> view.has(it, Role.DETACHED)).toList();
+      List<String> reported =
+          current.voters().stream().filter(it -> view.has(it, Role.DETACHED)).toList();
       boolean majority = Epoch.isMajority(reported, current.voters());
       return matches(current)
           && victim(view.state()).id().equals(self)

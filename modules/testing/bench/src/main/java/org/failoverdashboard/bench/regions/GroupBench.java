@@ -1,7 +1,5 @@
 package org.failoverdashboard.bench.regions;
 
-import org.failoverdashboard.group.domain.Epoch;
-import java.util.Optional;
 import static org.failoverdashboard.bench.regions.ReferenceDeployment.REGIONS;
 
 import java.io.IOException;
@@ -12,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -19,15 +18,19 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.failoverdashboard.group.domain.Epoch;
 import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 
 /**
- * Implements {@code ./failover bench group}: faults on three distant members while each one writes, at random moments and at each step of an election. It fails on a lost commit, a second writer, a group that does not continue or heal, and a fault that was not injected.
+ * Implements {@code ./failover bench group}: faults on three distant members while each one writes,
+ * at random moments and at each step of an election. It fails on a lost commit, a second writer, a
+ * group that does not continue or heal, and a fault that was not injected.
  */
 public final class GroupBench {
-  private static final String USAGE = "Usage: ./failover bench group [--rounds N] [--seed N] [--step begun,reported,elected,promoted,streaming,confirmed,rebuild]";
+  private static final String USAGE =
+      "Usage: ./failover bench group [--rounds N] [--seed N] [--step begun,reported,elected,promoted,streaming,confirmed,rebuild]";
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(45);
   private static final int ATTEMPTS = 4;
 
@@ -48,23 +51,25 @@ public final class GroupBench {
   private final ReferenceDeployment deployment;
   private final GroupControlPlane group;
   private final Random random;
- private final ElectionDriver driver;
+  private final ElectionDriver driver;
 
   private GroupBench(CommandContext context, int seed) {
     this.context = context;
     this.deployment = new ReferenceDeployment(context);
     this.group = new GroupControlPlane(deployment, context.time());
     this.random = new Random(seed);
- this.driver = new ElectionDriver(context, deployment, PacketDelay.start(List.of(90, 140, 65)));
+    this.driver = new ElectionDriver(context, deployment, PacketDelay.start(List.of(90, 140, 65)));
   }
 
   public static void run(List<String> arguments, CommandContext context) {
-    CliArguments options =
-        CliArguments.parse(
-            arguments,
-Set.of("rounds", "seed", "step"), USAGE);
+    CliArguments options = CliArguments.parse(arguments, Set.of("rounds", "seed", "step"), USAGE);
     boolean mixed = !options.options().containsKey("step");
-    List<ElectionStep> steps = mixed ? List.of(ElectionStep.values()) : Stream.of(options.option("step", "").split(",", -1)).map(GroupBench::parseStep).toList();
+    List<ElectionStep> steps =
+        mixed
+            ? List.of(ElectionStep.values())
+            : Stream.of(options.option("step", "").split(",", -1))
+                .map(GroupBench::parseStep)
+                .toList();
     GroupBench bench = new GroupBench(context, options.count("seed", 1));
     bench.deployment.run("delay", 1);
     bench.group.create();
@@ -72,8 +77,9 @@ Set.of("rounds", "seed", "step"), USAGE);
       int commits = bench.verify();
       int aimed = 0;
       for (int round = 1; round <= options.count("rounds", 50); round++) {
-        String result = mixed && round % 3 == 0 ? bench.runRandomRound() : bench.runAimedRound(steps, aimed++);
-context.console().print(round + ": " + result);
+        String result =
+            mixed && round % 3 == 0 ? bench.runRandomRound() : bench.runAimedRound(steps, aimed++);
+        context.console().print(round + ": " + result);
         commits = bench.verify();
       }
       context
@@ -87,8 +93,11 @@ context.console().print(round + ": " + result);
   }
 
   private static ElectionStep parseStep(String name) {
-    return Stream.of(ElectionStep.values()).filter(it -> it.name().equalsIgnoreCase(name)).findFirst()
-        .orElseThrow(() -> new LauncherException("There is no step '%s'. %s".formatted(name, USAGE)));
+    return Stream.of(ElectionStep.values())
+        .filter(it -> it.name().equalsIgnoreCase(name))
+        .findFirst()
+        .orElseThrow(
+            () -> new LauncherException("There is no step '%s'. %s".formatted(name, USAGE)));
   }
 
   /** Four passes hit each step on the winner and another member, after a crash and a switchover. */
@@ -101,25 +110,41 @@ context.console().print(round + ": " + result);
       boolean onWinner = pass % 2 == 0;
       // A crashed primary that loses the election is rebuilt, and so never streams the segment.
       boolean crash = (pass % 4 == 0 || pass % 4 == 3) && attempt <= 2;
-      Optional<String> result = step == ElectionStep.REBUILD ? failInRebuild(pass) : failInElection(step, onWinner, crash);
+      Optional<String> result =
+          step == ElectionStep.REBUILD
+              ? failInRebuild(pass)
+              : failInElection(step, onWinner, crash);
       if (result.isPresent()) {
         return result.get();
       }
       driver.release();
-      context.console().print(repair("Attempt %d missed %s and does not count".formatted(attempt, step)));
+      context
+          .console()
+          .print(repair("Attempt %d missed %s and does not count".formatted(attempt, step)));
     }
-    throw new LauncherException("No fault was injected at %s in %d attempts. See the logs in target/bench/three-regions.".formatted(step, ATTEMPTS));
+    throw new LauncherException(
+        "No fault was injected at %s in %d attempts. See the logs in target/bench/three-regions."
+            .formatted(step, ATTEMPTS));
   }
 
-  private Optional<String> failInElection(ElectionStep step, boolean onWinner, boolean crash) throws IOException {
+  private Optional<String> failInElection(ElectionStep step, boolean onWinner, boolean crash)
+      throws IOException {
     long start = context.time().nanoTime();
-    int successor = crash ? driver.primary() : pick(ReferenceDeployment.otherRegions(driver.primary()));
-    Optional<Integer> victim = driver.suspendInElection(step, onWinner ? 0 : 1 + random.nextInt(2), successor);
+    int successor =
+        crash ? driver.primary() : pick(ReferenceDeployment.otherRegions(driver.primary()));
+    Optional<Integer> victim =
+        driver.suspendInElection(step, onWinner ? 0 : 1 + random.nextInt(2), successor);
     if (victim.isEmpty()) {
       return Optional.empty();
     }
     String winner = step.phase == Epoch.Phase.ELECTION ? "likely winner" : "winner";
-    String description = "%s (%s) at %s after a %s".formatted(injectAt(step, victim.get()), onWinner ? winner : "other", step, crash ? "crash" : "switchover");
+    String description =
+        "%s (%s) at %s after a %s"
+            .formatted(
+                injectAt(step, victim.get()),
+                onWinner ? winner : "other",
+                step,
+                crash ? "crash" : "switchover");
     return Optional.of(repair(continueWithout(victim.get(), description, start)));
   }
 
@@ -131,7 +156,12 @@ context.console().print(round + ": " + result);
     if (driver.suspendInRebuild(rebuilding, victim).isEmpty()) {
       return Optional.empty();
     }
-    String description = "%s (%s) at REBUILD of %d".formatted(injectAt(ElectionStep.REBUILD, victim), standbys.contains(victim) ? "other" : "primary", rebuilding);
+    String description =
+        "%s (%s) at REBUILD of %d"
+            .formatted(
+                injectAt(ElectionStep.REBUILD, victim),
+                standbys.contains(victim) ? "other" : "primary",
+                rebuilding);
     if (standbys.contains(victim)) {
       return Optional.of(repair(continueWithout(victim, description, start)));
     }
@@ -141,13 +171,16 @@ context.console().print(round + ": " + result);
   }
 
   private String injectAt(ElectionStep step, int suspended) throws IOException {
-    Fault fault = pick(switch (step) {
-      // After other faults, the host would still send the rest from its socket buffers.
-      case STREAMING -> List.of(Fault.POWER, Fault.ISOLATE);
-      // PostgreSQL runs on every member at these steps.
-      case REPORTED, CONFIRMED -> List.of(Fault.POWER, Fault.ISOLATE, Fault.FREEZE, Fault.KILL_POSTGRES);
-      default -> List.of(Fault.POWER, Fault.ISOLATE, Fault.FREEZE);
-    });
+    Fault fault =
+        pick(
+            switch (step) {
+              // After other faults, the host would still send the rest from its socket buffers.
+              case STREAMING -> List.of(Fault.POWER, Fault.ISOLATE);
+              // PostgreSQL runs on every member at these steps.
+              case REPORTED, CONFIRMED ->
+                  List.of(Fault.POWER, Fault.ISOLATE, Fault.FREEZE, Fault.KILL_POSTGRES);
+              default -> List.of(Fault.POWER, Fault.ISOLATE, Fault.FREEZE);
+            });
     inject(fault, suspended);
     driver.release();
     if (fault != Fault.FREEZE) {
@@ -188,13 +221,24 @@ context.console().print(round + ": " + result);
   private String continueWithout(int region, String description, long start) throws IOException {
     context.pause(Duration.ofSeconds(1));
     requireCommits(ReferenceDeployment.otherRegions(region), description);
-    return description + String.format(Locale.ROOT, ", longest pause %.1f s", longestPause(start) / 1e9);
+    return description
+        + String.format(Locale.ROOT, ", longest pause %.1f s", longestPause(start) / 1e9);
   }
 
   private void requireCommits(List<Integer> regions, String cause) throws IOException {
     long now = context.time().nanoTime();
-    if (!context.await(COMMIT_TIMEOUT, Duration.ofMillis(250), () -> commits().stream().filter(it -> it.sentNanos() > now).map(Commit::region).toList().containsAll(regions))) {
-      String failure = "The regions %s did not all commit within %d s after %s.".formatted(regions, COMMIT_TIMEOUT.toSeconds(), cause);
+    if (!context.await(
+        COMMIT_TIMEOUT,
+        Duration.ofMillis(250),
+        () ->
+            commits().stream()
+                .filter(it -> it.sentNanos() > now)
+                .map(Commit::region)
+                .toList()
+                .containsAll(regions))) {
+      String failure =
+          "The regions %s did not all commit within %d s after %s."
+              .formatted(regions, COMMIT_TIMEOUT.toSeconds(), cause);
       context.console().print(failure + " Checking for lost commits.");
       repair(cause);
       verify();
@@ -218,7 +262,7 @@ context.console().print(round + ": " + result);
 
   /** A command fails if it has no effect. */
   private void inject(Fault fault, int region) {
- deployment.run("require-instance", region);
+    deployment.run("require-instance", region);
     List<String> commands =
         switch (fault) {
           case POWER, POWER_ALL -> List.of("isolate", "kill");
@@ -257,8 +301,8 @@ context.console().print(round + ": " + result);
     deployment.await("a protected group", group::hasTwoStandbys);
     List<Commit> commits = commits();
     int region = pick(REGIONS);
- driver.request(region, "dump", "");
- Path directory = deployment.dataDirectory(region);
+    driver.request(region, "dump", "");
+    Path directory = deployment.dataDirectory(region);
     Set<String> stored = Set.copyOf(Files.readAllLines(directory.resolve("stored")));
     long lost =
         commits.stream().filter(it -> !stored.contains(Long.toString(it.sentNanos()))).count();
@@ -293,7 +337,10 @@ context.console().print(round + ": " + result);
             .forEach(it ->
                 commits.add(
                     new Commit(
-                        region, Long.parseLong(it[0]), Long.parseLong(it[1]), Long.parseLong(it[2]))));
+                        region,
+                        Long.parseLong(it[0]),
+                        Long.parseLong(it[1]),
+                        Long.parseLong(it[2]))));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

@@ -1,6 +1,5 @@
 package org.failoverdashboard.bench.regions;
 
-import java.util.function.Predicate;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.failoverdashboard.launcher.LauncherException;
 
 /**
@@ -54,7 +54,7 @@ public final class PacketDelay {
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
   private final List<Integer> roundTripMillis;
   private final int tunFd;
- private volatile Predicate<byte[]> filter = _ -> true;
+  private volatile Predicate<byte[]> filter = _ -> true;
 
   private PacketDelay(List<Integer> roundTripMillis) {
     this.roundTripMillis = roundTripMillis;
@@ -106,7 +106,9 @@ public final class PacketDelay {
   }
 
   private void sendPacket(byte[] packet) {
-if (filter.test(packet)) { nativeWrite.call(tunFd, sendBuffer.copyFrom(MemorySegment.ofArray(packet)), packet.length); }
+    if (filter.test(packet)) {
+      nativeWrite.call(tunFd, sendBuffer.copyFrom(MemorySegment.ofArray(packet)), packet.length);
+    }
   }
 
   static <T> T bindFunction(Class<T> type, String name, FunctionDescriptor signature) {

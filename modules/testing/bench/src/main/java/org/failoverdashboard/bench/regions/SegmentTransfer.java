@@ -66,9 +66,11 @@ final class SegmentTransfer {
 
   /** Whether the timeline's first segment has its first page, but not the page before the fork. */
   static boolean isPartial(Path wal, String timeline, long fork) {
-    String name = "%s%08X%08X".formatted(timeline, fork >>> 32, (fork & 0xFFFFFFFFL) / SEGMENT_BYTES);
+    String name =
+        "%s%08X%08X".formatted(timeline, fork >>> 32, (fork & 0xFFFFFFFFL) / SEGMENT_BYTES);
     try (RandomAccessFile file = new RandomAccessFile(wal.resolve(name).toFile(), "r")) {
-      return hasPage(file, fork - fork % SEGMENT_BYTES) && !hasPage(file, fork - fork % PAGE_BYTES - PAGE_BYTES);
+      return hasPage(file, fork - fork % SEGMENT_BYTES)
+          && !hasPage(file, fork - fork % PAGE_BYTES - PAGE_BYTES);
     } catch (IOException _) {
       return false;
     }

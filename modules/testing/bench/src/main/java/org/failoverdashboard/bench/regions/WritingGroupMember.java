@@ -1,11 +1,8 @@
 package org.failoverdashboard.bench.regions;
 
+import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.ValueLayout;
-import java.util.concurrent.ThreadLocalRandom;
-import org.failoverdashboard.group.GroupClient;
-import org.failoverdashboard.group.network.Json;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -13,16 +10,19 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.InstallationSecrets;
+import org.failoverdashboard.group.GroupClient;
 import org.failoverdashboard.group.GroupFiles;
 import org.failoverdashboard.group.GroupLog;
 import org.failoverdashboard.group.GroupMember;
 import org.failoverdashboard.group.database.InstalledPostgres;
 import org.failoverdashboard.group.domain.GroupException;
 import org.failoverdashboard.group.domain.Heartbeat;
+import org.failoverdashboard.group.network.Json;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.MemberInstance;
 import org.failoverdashboard.launcher.ShutdownHook;
@@ -108,12 +108,20 @@ public record WritingGroupMember(InstallationSecrets secrets, Heartbeat.Installa
   private static void fillSegment(Connection connection) throws SQLException {
     byte[] bytes = new byte[SegmentTransfer.SEGMENT_BYTES * 6 / 10];
     ThreadLocalRandom.current().nextBytes(bytes);
-    Sql.execute(connection, "create table if not exists filler (bytes bytea)", "truncate filler", "select pg_switch_wal()");
+    Sql.execute(
+        connection,
+        "create table if not exists filler (bytes bytea)",
+        "truncate filler",
+        "select pg_switch_wal()");
     Sql.update(connection, "insert into filler values (?)", (Object) bytes);
   }
 
   private static void serveRequests(GroupMember member, GroupFiles files, Time time) {
-    Raise raise = PacketDelay.bindFunction(Raise.class, "raise", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+    Raise raise =
+        PacketDelay.bindFunction(
+            Raise.class,
+            "raise",
+            FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
     // The first call takes longer than some steps.
     raise.call(0);
     Path suspend = files.dataDirectory().resolve("suspend-requested");
@@ -130,7 +138,9 @@ public record WritingGroupMember(InstallationSecrets secrets, Heartbeat.Installa
         if (Files.exists(switchover)) {
           String name = Files.readString(switchover);
           Files.delete(switchover);
-          Thread.ofPlatform().daemon().start(() -> new GroupClient(files).change(view -> view.switchOver(name)));
+          Thread.ofPlatform()
+              .daemon()
+              .start(() -> new GroupClient(files).change(view -> view.switchOver(name)));
         }
         if (Files.notExists(accepted)) {
           target = null;
