@@ -42,6 +42,7 @@ import org.failoverdashboard.group.domain.Stagnation;
 import org.failoverdashboard.group.network.Heartbeats;
 import org.failoverdashboard.group.network.Listener;
 import org.failoverdashboard.group.network.MemberKeys;
+import org.failoverdashboard.group.network.PortProbe;
 import org.failoverdashboard.group.network.PrimaryRouter;
 import org.failoverdashboard.group.network.Request;
 import org.failoverdashboard.group.network.Tunnels;
@@ -91,6 +92,7 @@ public final class GroupMember implements AutoCloseable {
   private final MemberDisk disk;
   private final CommitProbe commits;
   private final Upkeep upkeep;
+  private final List<PortProbe> portProbes;
   private final RedisServer redis;
   private final ServerRestarter restarter = new ServerRestarter();
   private final Tunnels tunnels = new Tunnels();
@@ -120,6 +122,8 @@ public final class GroupMember implements AutoCloseable {
     disk = new MemberDisk(files.root(), shared, time);
     diskFitNanos = time.nanoTime();
     commits = new CommitProbe(shared, postgres, databaseListener.port(), time);
+    portProbes =
+        List.of(new PortProbe(shared, keys, 0, time), new PortProbe(shared, keys, 1, time));
     upkeep = new Upkeep(name, postgres, programs, shared);
     controller = new DatabaseController(shared, postgres, disk, replicationListener.port(), time);
     controllerThread =
@@ -173,6 +177,7 @@ public final class GroupMember implements AutoCloseable {
     tasks.every(Duration.ofSeconds(1), "renew-key", this::renewKey);
     tasks.every(Duration.ofSeconds(15), "placement", this::readPlacement);
     tasks.every(Duration.ofMillis(500), "test-commits", commits::probe);
+    portProbes.forEach(it -> tasks.every(Duration.ofMillis(300), "probe-port", it::run));
     tasks.every(Duration.ofSeconds(1), "store-positions", disk::storePositions);
     tasks.every(Duration.ofSeconds(10), "upkeep", upkeep::run);
     tasks.every(Duration.ofSeconds(1), "retire-former-members", retirement::notifyFormerMembers);
@@ -223,6 +228,7 @@ public final class GroupMember implements AutoCloseable {
     if (!redis.isRunning()) {
       problems.add("Redis does not run on %s; see the log there.".formatted(name));
     }
+    portProbes.forEach(it -> it.problem(name).ifPresent(problems::add));
     problems.addAll(coordinator.problems());
     problems.addAll(heartbeats.duplicates());
     return new Health(

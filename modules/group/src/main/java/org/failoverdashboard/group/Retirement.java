@@ -62,7 +62,7 @@ final class Retirement {
 
   void accept(Member sender) throws IOException {
     String reason =
-        "%s is retired, because failover group recover on %s has replaced its group. Stop it, move its data directory away, and join the new group."
+        "%s is retired, because failover group recover on %s has replaced its group. Stop it, and join the new group with an empty data directory."
             .formatted(files.self().name(), sender.name());
     shared.dismiss(reason);
     FileOperations.writeDurably(files.retired(), reason);

@@ -41,6 +41,7 @@ class GroupFaultsIT {
     GROUP.join("b", token);
     GROUP.join("c", token);
     GROUP.awaitProtection();
+    GROUP.log.clear();
   }
 
   @AfterEach
@@ -206,6 +207,7 @@ class GroupFaultsIT {
   void standbyThatMissedTwoElectionsNeedsNoRebuild() throws Exception {
     String absent = GROUP.standbys().getFirst();
     GROUP.kill(absent);
+    GROUP.awaitCause(absent + " does not respond");
     for (int i = 0; i < 2; i++) {
       String target = GROUP.standbys().getFirst();
       GROUP.client(target).change(view -> view.switchOver(target));

@@ -265,7 +265,7 @@ public final class DatabaseController {
     if (database.exists()
         && known.mustKeep(Objects.requireNonNullElse(position, known.confirmed()), epoch)) {
       error =
-          "This member has confirmed commits up to %s, which the control primary lacks. Its data was kept. To continue with it, stop all members and run failover group recover here. To give it up, move %s away."
+          "This member has confirmed commits up to %s, which the control primary lacks. Its data was kept. To continue with it, stop all members and run failover group recover here. To give it up, rename %s."
               .formatted(known.confirmed().describe(), database.settings().dataDirectory());
       LOG.log(Level.WARNING, error);
       publish(number, Role.UNAVAILABLE, 0);

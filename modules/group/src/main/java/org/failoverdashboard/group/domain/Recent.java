@@ -27,7 +27,7 @@ public final class Recent<T> {
     return Optional.ofNullable(entries.get(member)).map(Entry::value);
   }
 
-  Optional<T> get(String member, Duration maxAge) {
+  public Optional<T> get(String member, Duration maxAge) {
     return Optional.ofNullable(entries.get(member))
         .filter(it -> time.nanoTime() - it.atNanos() <= maxAge.toNanos())
         .map(Entry::value);
