@@ -38,7 +38,7 @@ public final class GroupDescriber {
     if (protection.holds()) {
       return view.allAreUpgraded()
           ? "Protected: the group survives the loss of any one member."
-          : "Protected as far as is known: all members stream, but those with release 0.2.0 report no other checks. Upgrade them.";
+          : "Protected: all members stream and vote. Those with release 0.2.0 report no other checks, so upgrade them.";
     }
     String causes = protection.causes().stream().map(it -> " " + it).collect(Collectors.joining());
     if (!protection.isAvailable()) {
