@@ -2,7 +2,6 @@ package org.failoverdashboard.embedded;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.http.HttpRequest;
@@ -431,8 +430,9 @@ public final class LibertyServer implements AutoCloseable {
   /** Returns the bind error, or an empty string if the address is available. */
   private static String bindError(String host, int port) {
     boolean wildcardHost = WILDCARD_HOST_PATTERN.matcher(host).matches();
-    try (ServerSocket socket = new ServerSocket()) {
-      socket.bind(wildcardHost ? new InetSocketAddress(port) : new InetSocketAddress(host, port));
+    try {
+      PortAllocator.checkFree(
+          wildcardHost ? new InetSocketAddress(port) : new InetSocketAddress(host, port));
       return "";
     } catch (IOException e) {
       return String.valueOf(e.getMessage());

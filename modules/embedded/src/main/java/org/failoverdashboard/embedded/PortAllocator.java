@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,11 +77,22 @@ public final class PortAllocator {
 
   /** Returns whether a server can listen on this port of the loopback address. */
   public static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket()) {
-      socket.bind(loopback(port));
+    try {
+      checkFree(loopback(port));
       return true;
     } catch (IOException e) {
       return false;
+    }
+  }
+
+  /**
+   * Throws if a server cannot listen on this address. The check only binds. A child process holds
+   * copies of all open sockets while it starts, and a listening copy would block the port.
+   */
+  public static void checkFree(InetSocketAddress address) throws IOException {
+    try (Socket socket = new Socket()) {
+      socket.setReuseAddress(true);
+      socket.bind(address);
     }
   }
 

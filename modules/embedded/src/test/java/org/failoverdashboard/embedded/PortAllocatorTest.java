@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +30,24 @@ class PortAllocatorTest {
 
     assertThat(IntStream.range(0, 200).map(i -> (i % 2 == 0 ? first : other).next()))
         .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void checkLeavesThePortFreeWhileProcessesStart() throws Exception {
+    int port = PortAllocator.shared().next();
+    FutureTask<Void> processes =
+        new FutureTask<>(() -> {
+          for (int i = 0; i < 200; i++) {
+            new ProcessBuilder("true").start().waitFor();
+          }
+          return null;
+        });
+    Thread.ofPlatform().start(processes);
+
+    do {
+      assertThat(PortAllocator.isFree(port)).isTrue();
+    } while (!processes.isDone());
+    processes.get();
   }
 
   @Test

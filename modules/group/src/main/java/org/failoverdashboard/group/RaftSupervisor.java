@@ -228,8 +228,8 @@ final class RaftSupervisor implements AutoCloseable {
   }
 
   /** Ratis does not say what to do if its port is taken. */
-  private void checkPort() throws IOException {
-    new Listener(Listener.bindAddress(self.raftAddress())).close();
+  private void checkPort() {
+    Listener.checkFree(Listener.bindAddress(self.raftAddress()));
   }
 
   private void checkDisk() throws IOException {

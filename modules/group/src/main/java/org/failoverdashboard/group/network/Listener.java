@@ -41,11 +41,24 @@ public final class Listener implements AutoCloseable {
       server.bind(address, MAX_CONNECTIONS_PER_ADDRESS);
     } catch (IOException e) {
       server.close();
-      throw new GroupException(
-          "Cannot listen on %s:%d: %s. Stop the process that uses this port, or choose another with --address."
-              .formatted(address.getHostString(), address.getPort(), e.getMessage()),
-          e);
+      throw cannotListen(address, e);
     }
+  }
+
+  /** Throws as the constructor would, and leaves the port free. */
+  public static void checkFree(InetSocketAddress address) {
+    try {
+      PortAllocator.checkFree(address);
+    } catch (IOException e) {
+      throw cannotListen(address, e);
+    }
+  }
+
+  private static GroupException cannotListen(InetSocketAddress address, IOException cause) {
+    return new GroupException(
+        "Cannot listen on %s:%d: %s. Stop the process that uses this port, or choose another with --address."
+            .formatted(address.getHostString(), address.getPort(), cause.getMessage()),
+        cause);
   }
 
   public static Listener onLoopback() throws IOException {
