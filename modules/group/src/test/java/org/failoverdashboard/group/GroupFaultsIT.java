@@ -30,120 +30,122 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 @Tag("group")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GroupFaultsIT {
-  private static final LocalGroup GROUP = new LocalGroup();
+  private final LocalGroup group = new LocalGroup();
 
   @BeforeAll
-  static void formGroup() throws Exception {
-    JoinToken token = GROUP.create("a");
-    GROUP.join("b", token);
-    GROUP.join("c", token);
-    GROUP.awaitProtection();
-    GROUP.log.clear();
+  void formGroup() throws Exception {
+    JoinToken token = group.create("a");
+    group.join("b", token);
+    group.join("c", token);
+    group.awaitProtection();
+    group.log.clear();
   }
 
   @AfterEach
   void healsWithoutLoss() throws Exception {
     for (String name : List.of("a", "b", "c")) {
-      if (!GROUP.running.containsKey(name)) {
-        GROUP.start(name);
+      if (!group.running.containsKey(name)) {
+        group.start(name);
       }
     }
-    GROUP.awaitProtection();
-    GROUP.log.clear();
+    group.awaitProtection();
+    group.log.clear();
   }
 
   @AfterAll
-  static void stop() {
-    GROUP.close();
+  void stop() {
+    group.close();
   }
 
   @Test
   void twoMembersContinueWithoutThePrimary() throws Exception {
-    String primary = GROUP.primary();
-    GROUP.kill(primary);
-    GROUP.awaitCommits();
-    assertThat(GroupDescriber.describe(GROUP.view(), Instant.now()).summary())
+    String primary = group.primary();
+    group.kill(primary);
+    group.awaitCommits();
+    assertThat(GroupDescriber.describe(group.view(), Instant.now()).summary())
         .contains(primary + " does not respond");
   }
 
   @Test
   void lonePrimaryCannotCommitAndIsRewoundLater() throws Exception {
-    String primary = GROUP.primary();
-    List<String> standbys = GROUP.standbys();
+    String primary = group.primary();
+    List<String> standbys = group.standbys();
     // Data without WAL makes a rewind cheaper than a copy.
     String ballast =
         "create unlogged table ballast as select repeat('x', 1000) from generate_series(1, 60000)";
-    standbys.forEach(GROUP::kill);
-    assertThat(GROUP.commits(primary)).isFalse();
-    GROUP.kill(primary);
+    standbys.forEach(group::kill);
+    assertThat(group.commits(primary)).isFalse();
+    group.kill(primary);
     for (String standby : standbys) {
-      GROUP.start(standby);
+      group.start(standby);
     }
-    GROUP.awaitCommits();
-    Sql.execute(GROUP.database(GROUP.primary()), ballast);
-    GROUP.start(primary);
-    GROUP.awaitProtection();
-    Sql.execute(GROUP.database(primary), "drop table ballast");
-    assertThat(GROUP.log).anyMatch(it -> it.contains("was rewound"));
+    group.awaitCommits();
+    Sql.execute(group.database(group.primary()), ballast);
+    group.start(primary);
+    group.awaitProtection();
+    Sql.execute(group.database(primary), "drop table ballast");
+    assertThat(group.log).anyMatch(it -> it.contains("was rewound"));
   }
 
   @Test
   void electsTheStandbyThatHasTheLastCommit() throws Exception {
-    List<String> standbys = GROUP.standbys();
-    GROUP.kill(standbys.getFirst());
-    GROUP.awaitCommits();
-    List.of(GROUP.primary(), standbys.getLast()).forEach(GROUP::kill);
+    List<String> standbys = group.standbys();
+    group.kill(standbys.getFirst());
+    group.awaitCommits();
+    List.of(group.primary(), standbys.getLast()).forEach(group::kill);
     for (String standby : standbys) {
-      GROUP.start(standby);
+      group.start(standby);
     }
-    GROUP.awaitCommits();
-    assertThat(GROUP.primary()).isEqualTo(standbys.getLast());
+    group.awaitCommits();
+    assertThat(group.primary()).isEqualTo(standbys.getLast());
   }
 
   @Test
   void memberWithoutDataDoesNotHelpToElectAnOutdatedOne() throws Exception {
-    String primary = GROUP.primary();
-    List<String> standbys = GROUP.standbys();
-    GROUP.kill(standbys.getFirst());
-    GROUP.awaitCommits();
-    List.of(primary, standbys.getLast()).forEach(GROUP::kill);
-    FileOperations.remove(GROUP.files(standbys.getLast()).postgres());
+    String primary = group.primary();
+    List<String> standbys = group.standbys();
+    group.kill(standbys.getFirst());
+    group.awaitCommits();
+    List.of(primary, standbys.getLast()).forEach(group::kill);
+    FileOperations.remove(group.files(standbys.getLast()).postgres());
     for (String standby : standbys) {
-      GROUP.start(standby);
+      group.start(standby);
     }
-    Eventually.holds("an election", () -> GROUP.primary().isEmpty());
-    Eventually.keepsHolding("no primary", Duration.ofSeconds(4), () -> GROUP.primary().isEmpty());
-    GROUP.kill(standbys.getFirst());
-    GROUP.start(primary);
-    GROUP.awaitCommits();
+    Eventually.holds("an election", () -> group.primary().isEmpty());
+    Eventually.keepsHolding("no primary", Duration.ofSeconds(4), () -> group.primary().isEmpty());
+    group.kill(standbys.getFirst());
+    group.start(primary);
+    group.awaitCommits();
   }
 
   @Test
   void switchoverAndOrderlyStopNeedNoRebuild() throws Exception {
-    GROUP.log.clear();
-    String target = GROUP.standbys().getFirst();
-    GROUP.client(GROUP.primary()).change(view -> view.switchOver(target));
-    Eventually.holds("the switchover", () -> GROUP.primary().equals(target));
-    GROUP.awaitProtection();
-    GROUP.running.remove(target).close();
-    GROUP.awaitCommits();
-    GROUP.start(target);
-    GROUP.awaitProtection();
-    assertThat(GROUP.log).noneMatch(it -> it.matches(".*was (rewound|copied).*"));
+    group.log.clear();
+    String target = group.standbys().getFirst();
+    group.client(group.primary()).change(view -> view.switchOver(target));
+    Eventually.holds("the switchover", () -> group.primary().equals(target));
+    group.awaitProtection();
+    group.running.remove(target).close();
+    group.awaitCommits();
+    group.start(target);
+    group.awaitProtection();
+    assertThat(group.log).noneMatch(it -> it.matches(".*was (rewound|copied).*"));
   }
 
   @Test
   void killedServersAreStartedAgain() throws Exception {
-    long epoch = GROUP.view().state().epoch().number();
+    long epoch = group.view().state().epoch().number();
     ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly);
-    Eventually.holds("an election", () -> GROUP.view().state().epoch().number() > epoch);
+    Eventually.holds("an election", () -> group.view().state().epoch().number() > epoch);
     Eventually.holds(
         "three Redis servers",
         () ->
-            GROUP.log.stream()
+            group.log.stream()
                     .filter(it -> it.contains("Redis exited unexpectedly and was started"))
                     .count()
                 == 3);
@@ -151,140 +153,140 @@ class GroupFaultsIT {
 
   @Test
   void damagedDataIsCopiedAgain() throws Exception {
-    String standby = GROUP.standbys().getFirst();
-    GROUP.kill(standby);
-    Files.writeString(GROUP.files(standby).postgres().resolve("global/pg_control"), "damaged");
-    GROUP.start(standby);
-    Eventually.holds("a copy", () -> GROUP.log.stream().anyMatch(it -> it.contains("was copied")));
+    String standby = group.standbys().getFirst();
+    group.kill(standby);
+    Files.writeString(group.files(standby).postgres().resolve("global/pg_control"), "damaged");
+    group.start(standby);
+    Eventually.holds("a copy", () -> group.log.stream().anyMatch(it -> it.contains("was copied")));
   }
 
   @Test
   void keysRenewThemselvesAndWorkAfterARestart() throws Exception {
     List<String> oldKeys = keys();
-    GROUP.clockOffset = Duration.ofDays(31);
+    group.clockOffset = Duration.ofDays(31);
     Eventually.holds("new keys", () -> Collections.disjoint(keys(), oldKeys));
-    GROUP.clockOffset = Duration.ZERO;
-    GROUP.kill(GROUP.primary());
-    GROUP.awaitCommits();
+    group.clockOffset = Duration.ZERO;
+    group.kill(group.primary());
+    group.awaitCommits();
   }
 
   @Test
   void voterWithoutItsRaftLogAsksToBeReplaced() throws Exception {
-    String standby = GROUP.standbys().getFirst();
-    GROUP.kill(standby);
-    Path raft = GROUP.files(standby).raft();
+    String standby = group.standbys().getFirst();
+    group.kill(standby);
+    Path raft = group.files(standby).raft();
     Path moved = Files.move(raft, raft.resolveSibling("moved"));
-    GROUP.start(standby);
-    GROUP.awaitCause("group remove " + standby);
-    GROUP.kill(standby);
+    group.start(standby);
+    group.awaitCause("group remove " + standby);
+    group.kill(standby);
     FileOperations.remove(raft);
     Files.move(moved, raft);
-    Eventually.holds("its absence", () -> !GROUP.view().toleratesLoss());
+    Eventually.holds("its absence", () -> !group.view().toleratesLoss());
   }
 
   @Test
   void primaryWithRestoredDataIsNotElected() throws Exception {
-    String primary = GROUP.primary();
-    List<String> standbys = GROUP.standbys();
-    GROUP.kill(standbys.getFirst());
-    Path data = GROUP.files(primary).postgres();
+    String primary = group.primary();
+    List<String> standbys = group.standbys();
+    group.kill(standbys.getFirst());
+    Path data = group.files(primary).postgres();
     Path snapshot = data.resolveSibling("snapshot");
-    copy(GROUP.files(standbys.getFirst()).postgres(), snapshot);
-    GROUP.awaitCommits();
-    Eventually.keepsHolding("commits", Duration.ofSeconds(2), () -> GROUP.commits(primary));
-    List.of(primary, standbys.getLast()).forEach(GROUP::kill);
+    copy(group.files(standbys.getFirst()).postgres(), snapshot);
+    group.awaitCommits();
+    Eventually.keepsHolding("commits", Duration.ofSeconds(2), () -> group.commits(primary));
+    List.of(primary, standbys.getLast()).forEach(group::kill);
     FileOperations.remove(data);
     Files.move(snapshot, data);
 
-    GROUP.start(primary);
-    GROUP.start(standbys.getFirst());
+    group.start(primary);
+    group.start(standbys.getFirst());
 
-    GROUP.awaitCause(primary + " has lost WAL");
-    Eventually.keepsHolding("no primary", Duration.ofSeconds(4), () -> GROUP.primary().isEmpty());
+    group.awaitCause(primary + " has lost WAL");
+    Eventually.keepsHolding("no primary", Duration.ofSeconds(4), () -> group.primary().isEmpty());
   }
 
   @Test
   void standbyThatMissedTwoElectionsNeedsNoRebuild() throws Exception {
-    String absent = GROUP.standbys().getFirst();
-    GROUP.kill(absent);
-    GROUP.awaitCause(absent + " does not respond");
+    String absent = group.standbys().getFirst();
+    group.kill(absent);
+    group.awaitCause(absent + " does not respond");
     for (int i = 0; i < 2; i++) {
-      String target = GROUP.standbys().getFirst();
-      GROUP.client(target).change(view -> view.switchOver(target));
+      String target = group.standbys().getFirst();
+      group.client(target).change(view -> view.switchOver(target));
       Eventually.holds(
           "the switchover",
           () ->
-              GROUP.primary().equals(target)
-                  && GROUP.running.values().stream()
+              group.primary().equals(target)
+                  && group.running.values().stream()
                       .map(GroupMember::view)
                       .allMatch(it ->
                           it.hasWritablePrimary()
                               && it.state().epoch().phase() == Epoch.Phase.CONFIRMED));
     }
-    GROUP.start(absent);
-    GROUP.awaitProtection();
+    group.start(absent);
+    group.awaitProtection();
 
-    assertThat(GROUP.log).noneMatch(it -> it.matches(".*was (rewound|copied).*"));
+    assertThat(group.log).noneMatch(it -> it.matches(".*was (rewound|copied).*"));
   }
 
   @Test
   void primaryWhoseCommitsHangIsReplaced() throws Exception {
-    String primary = GROUP.primary();
+    String primary = group.primary();
     String senders =
         Sql.one(
-            GROUP.ownServer(primary),
+            group.ownServer(primary),
             "select string_agg(pid::text, ' ') from pg_stat_replication",
             row -> row.getString(1));
     assertThat(new ProcessBuilder("sh", "-c", "kill -STOP " + senders).start().waitFor()).isZero();
 
-    GROUP.awaitCommits();
+    group.awaitCommits();
 
-    assertThat(GROUP.primary()).isNotEqualTo(primary);
+    assertThat(group.primary()).isNotEqualTo(primary);
   }
 
   @Test
   void lonePrimaryEndsWaitingSessionsAndRefusesNewOnes() throws Exception {
-    String primary = GROUP.primary();
-    DataSource server = GROUP.ownServer(primary);
+    String primary = group.primary();
+    DataSource server = group.ownServer(primary);
     String waiting =
         "select count(*) from pg_stat_activity where wait_event = 'SyncRep' and datname = 'failover'";
-    GROUP.standbys().forEach(GROUP::kill);
-    assertThat(GROUP.commits(primary)).isFalse();
+    group.standbys().forEach(group::kill);
+    assertThat(group.commits(primary)).isFalse();
     assertThat(Sql.<Integer>one(server, waiting, row -> row.getInt(1))).isOne();
 
-    GROUP.awaitCause("refuses clients");
+    group.awaitCause("refuses clients");
 
     Eventually.holds(
         "no waiting session", () -> Sql.one(server, waiting, row -> row.getInt(1) == 0));
-    assertThatThrownBy(() -> Sql.execute(GROUP.database(primary), "select 1"))
+    assertThatThrownBy(() -> Sql.execute(group.database(primary), "select 1"))
         .isInstanceOf(SQLException.class);
   }
 
   @Test
   void allMembersReportADiskThatRejectsWrites() throws Exception {
-    String standby = GROUP.standbys().getFirst();
-    GROUP.kill(standby);
-    Path obstacle = GROUP.files(standby).root().resolve("positions.json.new");
+    String standby = group.standbys().getFirst();
+    group.kill(standby);
+    Path obstacle = group.files(standby).root().resolve("positions.json.new");
     Files.deleteIfExists(obstacle);
     Files.createDirectories(obstacle.resolve("entry"));
-    GROUP.start(standby);
+    group.start(standby);
 
-    GROUP.awaitCause("The disk of " + standby + " rejects writes");
+    group.awaitCause("The disk of " + standby + " rejects writes");
 
     FileOperations.remove(obstacle);
-    GROUP.awaitProtection();
-    assertThat(GROUP.log).noneMatch(it -> it.contains("was copied"));
+    group.awaitProtection();
+    assertThat(group.log).noneMatch(it -> it.contains("was copied"));
     // A restart ends the time in which its disk counts as unfit.
-    GROUP.kill(standby);
+    group.kill(standby);
   }
 
   @Test
   void secondProcessWithAMembersKeyGetsNoTunnelAndIsNamed() throws Exception {
-    String standby = GROUP.standbys().getFirst();
-    MemberKeys keys = new MemberKeys(GROUP.files(standby).key());
-    Member primary = GROUP.view().named(GROUP.primary());
+    String standby = group.standbys().getFirst();
+    MemberKeys keys = new MemberKeys(group.files(standby).key());
+    Member primary = group.view().named(group.primary());
     PrimaryRouter.Ticket ticket =
-        new PrimaryRouter.Ticket(GROUP.view().state().epoch().number(), "clone");
+        new PrimaryRouter.Ticket(group.view().state().epoch().number(), "clone");
 
     try (Channel tunnel =
             Channel.request(keys, primary.address(), primary.keys(), Request.REPLICATION, ticket);
@@ -293,13 +295,13 @@ class GroupFaultsIT {
       assertThatThrownBy(() -> tunnel.read(String.class))
           .isInstanceOf(IOException.class)
           .isNotInstanceOf(SocketTimeoutException.class);
-      GROUP.awaitCause("its copy at 127.0.0.1 is refused");
+      group.awaitCause("its copy at 127.0.0.1 is refused");
     }
   }
 
   @Test
   void logOfPostgresHasNoPasswordAndIsRotated() throws Exception {
-    GroupFiles files = GROUP.files(GROUP.standbys().getFirst());
+    GroupFiles files = group.files(group.standbys().getFirst());
     Path log = files.root().resolve("postgres.log");
     assertThat(Files.readString(log))
         .contains("primary_conninfo")
@@ -317,7 +319,7 @@ class GroupFaultsIT {
         .isZero();
   }
 
-  private static List<String> keys() {
-    return GROUP.view().state().members().stream().flatMap(it -> it.keys().stream()).toList();
+  private List<String> keys() {
+    return group.view().state().members().stream().flatMap(it -> it.keys().stream()).toList();
   }
 }
