@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -61,6 +62,7 @@ class RaftSupervisorIT {
   private final List<Host> hosts = new CopyOnWriteArrayList<>();
   private final List<String> log = new CopyOnWriteArrayList<>();
   private final ScheduledExecutorService heartbeats = Executors.newSingleThreadScheduledExecutor();
+  private Future<?> delivery;
 
   private static final class Host {
     final GroupFiles files;
@@ -129,8 +131,8 @@ class RaftSupervisorIT {
     for (Host host : hosts) {
       host.start(first);
     }
-    Heartbeat heartbeat = Json.read("{}", Heartbeat.class);
-    var _ =
+    Heartbeat heartbeat = Json.read("{\"database\": {\"role\": \"STARTING\"}}", Heartbeat.class);
+    delivery =
         heartbeats.scheduleWithFixedDelay(() -> deliver(heartbeat), 0, 100, TimeUnit.MILLISECONDS);
     json.withObject("/epoch").putPOJO("voters", first.memberIds());
     Eventually.holds("three voters", () -> addVoters(first));
@@ -152,6 +154,9 @@ class RaftSupervisorIT {
   @AfterEach
   void heals() {
     hosts.forEach(it -> it.fault = Fault.NONE);
+    if (delivery.isDone()) {
+      throw new AssertionError("The delivery of heartbeats failed", delivery.exceptionNow());
+    }
     Eventually.holds("a commit", () -> commits(leader()));
     Eventually.holds(
         () -> "no problems: " + problems(),
@@ -281,7 +286,9 @@ class RaftSupervisorIT {
     leader.fault = fault;
     commits(leader);
     Eventually.holds(
-        problem, TEN_SECONDS, () -> leader.raft.problems().toString().contains(problem));
+        () -> problem + " in: " + problems(),
+        TEN_SECONDS,
+        () -> leader.raft.problems().toString().contains(problem));
     Eventually.holds(
         "a commit by another member",
         TEN_SECONDS,
