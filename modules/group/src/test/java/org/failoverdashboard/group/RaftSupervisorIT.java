@@ -157,6 +157,13 @@ class RaftSupervisorIT {
     if (delivery.isDone()) {
       throw new AssertionError("The delivery of heartbeats failed", delivery.exceptionNow());
     }
+    commitsOnAllMembers();
+    // Ratis may delay the first entry for a member that has just caught up by its retry interval.
+    commitsOnAllMembers();
+    log.clear();
+  }
+
+  private void commitsOnAllMembers() {
     Eventually.holds("a commit", () -> commits(leader()));
     Eventually.holds(
         () -> "no problems: " + problems(),
@@ -164,7 +171,6 @@ class RaftSupervisorIT {
         () ->
             problems().isEmpty()
                 && hosts.stream().map(it -> it.shared.state()).distinct().count() == 1);
-    log.clear();
   }
 
   @AfterAll
