@@ -235,6 +235,7 @@ final class InstanceFleet implements AutoCloseable {
   /** Ends every fault, and waits until all is as it was. */
   void heal() {
     instances.forEach(instance -> instance.network().heal());
+    orders.nodes().forEach(node -> node.replicationProxy().heal());
     // A test whose failover was refused leaves no primary, and every later test would time out.
     LabNode primary = orders.node(database.primary(ORDERS));
     if (orders.primary().isEmpty() && !primary.server().isRunning()) {

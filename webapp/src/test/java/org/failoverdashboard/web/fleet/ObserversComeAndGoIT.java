@@ -8,6 +8,7 @@ import java.util.List;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
+import org.failoverdashboard.lab.writers.LabWriter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -67,8 +68,12 @@ final class ObserversComeAndGoIT extends FleetTestBase {
 
     assertThat(fleet.database().failoverStates(InstanceFleet.ORDERS).getLast())
         .isEqualTo("ABANDONED");
-    Eventually.holds("writes as before", () -> other.hasDiagnosis(InstanceFleet.ORDERS, "HEALTHY"));
+    try (LabWriter writer = fleet.startWriter()) {
+      fleet.awaitWritesOn(writer, primary);
+    }
     primary.replicationProxy().heal();
+    Eventually.holds(
+        "a healthy cluster", () -> other.hasDiagnosis(InstanceFleet.ORDERS, "HEALTHY"));
   }
 
   @Test
