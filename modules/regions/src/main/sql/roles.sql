@@ -32,16 +32,21 @@ END $$;
 CREATE ROLE failover_act NOLOGIN;
 GRANT failover_watch TO failover_act;
 GRANT pg_signal_backend TO failover_act;
--- Shortens a switchover that has to stop the primary.
-GRANT pg_checkpoint TO failover_act;
 GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer) TO failover_act;
 GRANT EXECUTE ON FUNCTION pg_reload_conf() TO failover_act;
 -- Used when a standby cannot be detached.
 GRANT EXECUTE ON FUNCTION pg_wal_replay_pause(), pg_wal_replay_resume() TO failover_act;
-GRANT ALTER SYSTEM ON PARAMETER
-  primary_conninfo, primary_slot_name, synchronous_standby_names, synchronous_commit,
-  default_transaction_read_only, wal_receiver_timeout, wal_keep_size
-  TO failover_act;
+
+-- PostgreSQL 15 and later. A checkpoint shortens a switchover that has to stop the primary.
+DO $$ BEGIN
+  IF current_setting('server_version_num')::int >= 150000 THEN
+    GRANT pg_checkpoint TO failover_act;
+    EXECUTE 'GRANT ALTER SYSTEM ON PARAMETER
+      primary_conninfo, primary_slot_name, synchronous_standby_names, synchronous_commit,
+      default_transaction_read_only, wal_receiver_timeout, wal_keep_size
+      TO failover_act';
+  END IF;
+END $$;
 
 -- PostgreSQL 16 and later: keep logical slots on the standbys. This also needs REPLICATION, and CONNECT on their databases.
 DO $$ BEGIN
