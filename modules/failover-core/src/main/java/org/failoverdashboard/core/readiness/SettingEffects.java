@@ -65,6 +65,12 @@ record SettingEffects(ServerInspection primary, ServerInspection standby) {
         List<String> missing = missingLibraries(expected, actual);
         yield harm(!missing.isEmpty(), String.join(", ", missing) + " would not be loaded");
       }
+      case "output_plugin_libraries" -> {
+        List<String> missing = missingLibraries(expected, actual);
+        yield harm(
+            !missing.isEmpty(),
+            "logical decoding with " + String.join(", ", missing) + " would be refused");
+      }
       default ->
           name.contains(".")
               ? harm(

@@ -22,6 +22,8 @@ class SettingComparatorTest {
           shared_preload_libraries | a, pg_cron | a          | settings-differ
           shared_preload_libraries | a, pg_cron | pg_cron, a |
           shared_preload_libraries | ''         | pg_cron    |
+          output_plugin_libraries  | a, wal2json | a         | settings-differ
+          output_plugin_libraries  | a          | a, wal2json |
           cron.database_name       | shop       | postgres   | settings-differ
           cron.max_running_jobs    | 5          | 10         |
           pg_stat_statements.track | all        | top        |
