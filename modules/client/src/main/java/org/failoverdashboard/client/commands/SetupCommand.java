@@ -146,10 +146,14 @@ final class SetupCommand extends ClientCommand {
     return session.api().get(readinessPath);
   }
 
-  /** A load balancer cannot know the changed nodes yet, so its findings are only shown. */
+  /**
+   * A load balancer cannot know the changed nodes yet, so its findings are only shown. So are
+   * checks that need more access than setup grants.
+   */
   private static boolean isProtected(JsonNode readiness) {
     return readiness.path("ready").asBoolean()
-        && readiness.path("unverified").isEmpty()
+        && readiness.path("unverified").findValuesAsText("check").stream()
+            .noneMatch(check -> check.equals("server-checks") || check.equals("host-checks"))
         && readiness.path("findings").findValuesAsText("check").stream()
             .filter(Readiness.SETUP_FAULTS::contains)
             .allMatch(check -> check.startsWith("load-balancer-"));
