@@ -31,7 +31,7 @@ final class ClientChecks {
               Cause.ADDRESS_UNVERIFIED,
               "the address that applications use cannot be tested",
               "The route through {name} cannot be tested: {value}.",
-              "Correct that error. Without a login of its own, the test needs a free connection and PL/pgSQL on the primary."),
+              "Correct the check's login under Client routing, or let every instance connect to the address. Without a login of its own, the test needs a free connection and PL/pgSQL on the primary."),
           createCheck(
               "load-balancer-outdated",
               Severity.WORTH_KNOWING,

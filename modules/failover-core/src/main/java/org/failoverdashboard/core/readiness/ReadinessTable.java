@@ -82,24 +82,29 @@ public final class ReadinessTable {
       OwnershipResolver ownership,
       Instant checkedAt) {
     ReadinessContext context = ReadinessContext.create(snapshot, deploymentFacts, ownership);
+    List<String> skipped = UnverifiedChecks.withHiddenInput(context);
     for (ReadinessCheck row : CHECKS) {
-      if (!context.acts().isMonitorOnly() || appliesToMonitorOnly(row)) {
+      if (!skipped.contains(row.id())
+          && (!context.acts().isMonitorOnly() || appliesToMonitorOnly(row))) {
         context = context.withFindings(row.findings(context).toList());
       }
     }
+    ReadinessContext evaluated = context;
     return new Readiness(
         checkedAt,
         snapshot.nowNanos(),
         snapshot.primary().map(observations -> observations.node().name()).orElse(null),
         context.acts().isMonitorOnly(),
         context.found().stream().sorted(Comparator.comparing(Finding::severity)).toList(),
-        unverifiedFindings(context));
+        UnverifiedChecks.CHECKS.stream().flatMap(row -> row.findings(evaluated)).toList());
   }
 
-  private static List<Finding> unverifiedFindings(ReadinessContext context) {
-    return context.acts().isMonitorOnly()
-        ? List.of()
-        : UnverifiedChecks.CHECKS.stream().flatMap(row -> row.findings(context)).toList();
+  /** Returns false for a check that is left out because the cluster is only monitored. */
+  static boolean applies(String id, ReadinessContext context) {
+    return !context.acts().isMonitorOnly()
+        || CHECKS.stream()
+            .filter(row -> row.id().equals(id))
+            .allMatch(ReadinessTable::appliesToMonitorOnly);
   }
 
   /** Returns whether the check also applies to a cluster that is only monitored. */

@@ -60,9 +60,8 @@ final class ServerAccessChecks {
                       .filter(server ->
                           !server.hasResponded() && !server.wasRefusedWith("28P01", "28000"))
                       .map(ServerAccessChecks::refusalHit),
-              "{node} is unavailable, so it cannot be promoted or reconfigured.",
-              "Check that the server is running and reachable from Failover Dashboard."
-                  + " Error: {value}."),
+              "{node} {name}, so it cannot be promoted or reconfigured.",
+              "Check that the server is running and reachable from Failover Dashboard, or grant the privilege that the error names. Error: {value}."),
           new ReadinessCheck(
               "alter-system-off",
               FORBIDS_BOTH,
@@ -190,7 +189,9 @@ final class ServerAccessChecks {
   private static Hit refusalHit(ServerInspection server) {
     return Hit.onServer(
         server,
-        "",
+        server.wasRefusedWith("42501")
+            ? "denies the Failover Dashboard role a required privilege"
+            : "is unavailable",
         server.refusal() == null ? "" : server.refusal().message().replaceFirst("\\.$", ""));
   }
 

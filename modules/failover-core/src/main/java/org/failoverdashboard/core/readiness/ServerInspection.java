@@ -36,6 +36,13 @@ public record ServerInspection(
    */
   public record Refusal(String sqlState, String message) {}
 
+  /** Stands for the ids of all checks in {@link Fact#unverified}. */
+  public static final String ALL_CHECKS = "all checks";
+
+  /** The checks that would draw wrong conclusions if the sessions of other users are hidden. */
+  public static final String SESSION_CHECKS =
+      "clients-refused, commits-wait, commits-would-wait, other-name, superuser-session, replay-held-up";
+
   /** Every setting that is asked for; {@link #setting} knows no other. */
   public static final List<String> SETTINGS =
       List.of(
@@ -77,13 +84,26 @@ public record ServerInspection(
           "wal_segment_size");
 
   /** One result row; its {@link Kind} defines the columns. */
-  public record Fact(Kind kind, String name, String value, String more) {}
+  public record Fact(Kind kind, String name, String value, String more) {
+    /**
+     * Records that checks could not run on this server.
+     *
+     * @param checks their ids, separated by a comma and a space
+     * @param grants the statements that let them run; empty if no grant is known to help
+     */
+    public static Fact unverified(String checks, String reason, String grants) {
+      return new Fact(Kind.UNVERIFIED, checks, reason, grants);
+    }
+  }
 
   /** The kinds of inspection results. Each has a query in the failover module. */
   public enum Kind {
     /** {@code primary} or {@code standby}, the version number, and the connected role. */
     SERVER,
-    /** The quoted name of the connected database, and the server's start time. */
+    /**
+     * The quoted name of the connected database, the server's start time, and a text that changes
+     * when access to the databases may have changed.
+     */
     DATABASE,
     /** A setting's name, its value in this session, and where it comes from. */
     SETTING,
@@ -177,7 +197,14 @@ public record ServerInspection(
      * it down.
      */
     FATAL_COMMAND,
-    /** One of these whose program is not there, and that program. */
+    /**
+     * One of these that names its program by an absolute path, and the grants that testing the path
+     * lacks.
+     */
+    RECOVERY_PROGRAM,
+    /** Checks that could not run; see {@link Fact#unverified}. */
+    UNVERIFIED,
+    /** A recovery command whose program is not there, and that program. */
     MISSING_PROGRAM,
     /** The version of the C library by which it sorts text; not told where it sorts by bytes. */
     LOCALES,

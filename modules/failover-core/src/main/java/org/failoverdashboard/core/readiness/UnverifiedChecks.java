@@ -2,11 +2,19 @@ package org.failoverdashboard.core.readiness;
 
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.failoverdashboard.core.api.ClientProblem.Cause;
 import org.failoverdashboard.core.readiness.HostCheck.Status;
 import org.failoverdashboard.core.readiness.HostCheck.Subject;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
+import org.failoverdashboard.core.readiness.ServerInspection.Fact;
+import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 
 /**
  * Reports the checks that could not run, so that the absence of a finding is not taken for a pass.
@@ -19,25 +27,38 @@ final class UnverifiedChecks {
               WORTH_KNOWING,
               "a server could not be inspected",
               context ->
-                  context.servers().stream()
-                      .filter(server -> !server.hasResponded())
+                  sortedServers(context).stream()
+                      .filter(server -> !server.hasResponded() && !context.acts().isMonitorOnly())
                       .map(server -> Hit.onServer(server, "", "")),
               "The settings, slots and access rules of {node} were not checked, because it could not be queried.",
-              "Restore the connection to {node}."),
+              "Restore access to {node}."),
           new ReadinessCheck(
               "privileged-checks",
               WORTH_KNOWING,
               "the role may not read what a check needs",
-              context ->
-                  context
-                      .respondingServers()
-                      .flatMap(server ->
-                          server.missingPrivileges(
-                              "watch", "read-settings", "read-settings-files", "read-access-rules"))
-                      .map(privilege -> Hit.clusterWide(privilege.neededFor(), privilege.grant())),
-              "Some checks did not run, because the role lacks the privileges {name}.",
-              "Grant them as a superuser on the primary.",
+              context -> findUnverifiedFacts(context, fact -> !fact.more().isEmpty()),
+              "Not verified: {name}.",
+              "Grant the privileges as a superuser on the primary, in the database that Failover Dashboard connects to.",
               "{value}"),
+          new ReadinessCheck(
+              "query-checks",
+              WORTH_KNOWING,
+              "a check has no access to a database or file, or its query fails",
+              context -> findUnverifiedFacts(context, fact -> fact.more().isEmpty()),
+              "Not verified: {name}.",
+              "Correct that error. If pg_hba.conf rejects the connection, add the database to the role's entry on every node, and reload."),
+          new ReadinessCheck(
+              "route-checks",
+              WORTH_KNOWING,
+              "the route through the client address or a pooler cannot be tested",
+              context ->
+                  context.equipment().clientProblems().stream()
+                      .filter(it ->
+                          it.cause() == Cause.ADDRESS_UNVERIFIED
+                              || it.cause() == Cause.POOLER_UNVERIFIED)
+                      .map(it -> Hit.clusterWide(it.subject(), it.detail())),
+              "Whether applications reach the primary through {name} is unknown: {value}.",
+              "Follow the finding client-address-unverified or pooler-unverified."),
           new ReadinessCheck(
               "host-checks",
               WORTH_KNOWING,
@@ -48,9 +69,53 @@ final class UnverifiedChecks {
 
   private UnverifiedChecks() {}
 
+  /** Returns the checks that must not run, because they would take hidden rows for a fault. */
+  static List<String> withHiddenInput(ReadinessContext context) {
+    return context
+        .primaryFacts(Kind.UNVERIFIED)
+        .filter(fact -> fact.name().equals(ServerInspection.SESSION_CHECKS))
+        .flatMap(UnverifiedChecks::checkIds)
+        .toList();
+  }
+
+  /** The inspections end in any order, which must not look like a changed result. */
+  private static List<ServerInspection> sortedServers(ReadinessContext context) {
+    return context.servers().stream().sorted(Comparator.comparing(it -> it.node().name())).toList();
+  }
+
+  private static Stream<String> checkIds(Fact fact) {
+    return Stream.of(fact.name().split(", ", -1));
+  }
+
+  /** Privileges replicate, so each cause is reported once, with its nodes. */
+  private static Stream<Hit> findUnverifiedFacts(ReadinessContext context, Predicate<Fact> filter) {
+    Map<Fact, List<String>> nodesByFact = new LinkedHashMap<>();
+    for (ServerInspection server : sortedServers(context)) {
+      server
+          .all(Kind.UNVERIFIED)
+          .filter(filter)
+          .distinct()
+          .forEach(fact ->
+              nodesByFact.computeIfAbsent(fact, _ -> new ArrayList<>()).add(server.node().name()));
+    }
+    return nodesByFact.entrySet().stream()
+        .flatMap(it -> describe(context, it.getKey(), it.getValue()));
+  }
+
+  private static Stream<Hit> describe(ReadinessContext context, Fact fact, List<String> nodes) {
+    List<String> checks = checkIds(fact).filter(id -> ReadinessTable.applies(id, context)).toList();
+    return checks.isEmpty()
+        ? Stream.empty()
+        : Stream.of(
+            Hit.clusterWide(
+                "%s on %s (%s)"
+                    .formatted(String.join(", ", checks), String.join(", ", nodes), fact.value()),
+                fact.more()));
+  }
+
   private static Stream<Hit> findUnverifiedHostChecks(ReadinessContext context) {
     return context.equipment().hostChecks().stream()
-        .filter(check -> check.status() == Status.UNVERIFIED)
+        .filter(check -> check.status() == Status.UNVERIFIED && !context.acts().isMonitorOnly())
         .map(check ->
             Hit.clusterWide(
                 check.node(),

@@ -916,15 +916,36 @@ class ReadinessTableTest {
     Readiness readiness =
         healthy()
             .refusesConnection("gamma", "08001")
-            .lacksPrivileges("watch")
+            .addFact("alpha", Kind.UNVERIFIED, "wal-gone", "denied", "GRANT x")
+            .addFact("beta", Kind.UNVERIFIED, "hba-invalid", "no file", "")
+            .clientProblem(Cause.ADDRESS_UNVERIFIED)
             .hostCheck("beta", HostCheck.Subject.SPACE, "", HostCheck.Status.UNVERIFIED)
             .readiness();
 
     assertThat(readiness.unverified())
         .extracting(Finding::check)
-        .containsExactly("server-checks", "privileged-checks", "host-checks");
+        .containsExactly(
+            "server-checks", "privileged-checks", "query-checks", "route-checks", "host-checks");
     assertThat(readiness.unverified().getLast().consequence())
         .isEqualTo("Not checked on beta: free space (a detail).");
+  }
+
+  @Test
+  void monitorOnlyClusterListsOnlyUnverifiedChecksThatApply() {
+    Readiness readiness =
+        healthy()
+            .lacksPrivileges("promote", "set-primary-conninfo")
+            .addFact(
+                "alpha",
+                Kind.UNVERIFIED,
+                "alter-system-fails, unlogged-tables",
+                "denied",
+                "GRANT x")
+            .readiness();
+
+    assertThat(readiness.unverified())
+        .extracting(Finding::consequence)
+        .containsExactly("Not verified: unlogged-tables on alpha (denied).");
   }
 
   @Test

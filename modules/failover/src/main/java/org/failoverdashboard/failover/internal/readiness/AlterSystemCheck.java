@@ -3,8 +3,6 @@ package org.failoverdashboard.failover.internal.readiness;
 import static org.failoverdashboard.common.postgres.Sql.execute;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -29,7 +27,9 @@ import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
  * AlterSystemSetConfigFile}). The test rewrites one setting unchanged and reloads nothing.
  */
 final class AlterSystemCheck {
-  private static final Logger LOG = System.getLogger(AlterSystemCheck.class.getName());
+  /** A test can collide with that of another instance, so one failure is not reported. */
+  private static final int REPORTED_FAILURES = 2;
+
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
 
   /**
@@ -61,6 +61,9 @@ final class AlterSystemCheck {
    */
   private record Tried(String run, List<Fact> found, long nanos) {}
 
+  private record Failures(int count, String reason) {}
+
+  private final Map<NodeId, Failures> failures = new ConcurrentHashMap<>();
   private final NodeConnections connections;
   private final Time time;
   private final Map<NodeId, Tried> lastAttempts = new ConcurrentHashMap<>();
@@ -73,7 +76,11 @@ final class AlterSystemCheck {
   /** What the last trial there found. */
   List<Fact> lastResult(Node node) {
     Tried lastAttempt = lastAttempts.get(node.id());
-    return lastAttempt == null ? List.of() : lastAttempt.found();
+    List<Fact> found = lastAttempt == null ? List.of() : lastAttempt.found();
+    Failures failed = failures.get(node.id());
+    return found.isEmpty() && failed != null && failed.count() >= REPORTED_FAILURES
+        ? List.of(Fact.unverified("alter-system-fails", failed.reason(), ""))
+        : found;
   }
 
   /**
@@ -90,11 +97,14 @@ final class AlterSystemCheck {
       List<Fact> facts =
           connections.withNewConnection(node, QUERY_TIMEOUT, AlterSystemCheck::testAlterSystem);
       lastAttempts.put(node.id(), new Tried(serverStartTime(server), facts, time.nanoTime()));
-      return !facts.equals(previousFacts);
+      failures.remove(node.id());
     } catch (SQLException failure) {
-      LOG.log(Level.DEBUG, "ALTER SYSTEM on {0}: {1}", node.name(), failure.getMessage());
-      return false;
+      failures.merge(
+          node.id(),
+          new Failures(1, Sql.errorSummary(failure)),
+          (earlier, last) -> new Failures(earlier.count() + 1, last.reason()));
     }
+    return !lastResult(node).equals(previousFacts);
   }
 
   private boolean isDue(ServerInspection server, Duration maxAge) {

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the server-wide value of each setting that the nodes of a cluster should share. */
 final class ConfigurationQuery {
-  private static final System.Logger LOG = System.getLogger(ConfigurationQuery.class.getName());
-
   /**
    * Where this session, its role or its database overrides a setting, only the files have the
    * server's value. They also have the custom settings. Unlike {@code setting}, {@code reset_val}
@@ -51,7 +49,7 @@ final class ConfigurationQuery {
 
   private ConfigurationQuery() {}
 
-  /** Returns null if the settings cannot be read. That must not fail the other checks. */
+  /** Returns null if the role may not read all settings. */
   static @Nullable ServerConfiguration read(
       Connection connection, List<NodePrivilege> privileges, List<Fact> facts) throws SQLException {
     if (!ReadinessQueries.isGranted(privileges, "read-settings")) {
@@ -60,15 +58,7 @@ final class ConfigurationQuery {
     boolean readsFiles =
         ReadinessQueries.isGranted(privileges, PrivilegeQueries.READ_SETTINGS_FILES)
             && facts.stream().noneMatch(it -> it.kind() == Kind.BROKEN_FILE);
-    try {
-      return query(connection, readsFiles);
-    } catch (SQLException failure) {
-      if (AlterSystemCheck.isInterrupted(failure)) {
-        throw failure;
-      }
-      LOG.log(System.Logger.Level.DEBUG, "Could not read the settings of a server", failure);
-      return null;
-    }
+    return query(connection, readsFiles);
   }
 
   private static ServerConfiguration query(Connection connection, boolean readsFiles)

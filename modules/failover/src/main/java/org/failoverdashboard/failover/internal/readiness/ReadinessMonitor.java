@@ -597,7 +597,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
                     readiness)
                 .evaluate());
     known.compute(cluster.id(), (id, before) -> nextState(observed, ownership, before, now));
-    if (!lastReadiness.map(Readiness::findings).equals(Optional.of(now.findings()))) {
+    if (!lastReadiness.map(Readiness::findings).equals(Optional.of(now.findings()))
+        || !lastReadiness.map(Readiness::unverified).equals(Optional.of(now.unverified()))) {
       changeListener.accept(new ReadinessChanged(cluster, now));
     }
     return now;

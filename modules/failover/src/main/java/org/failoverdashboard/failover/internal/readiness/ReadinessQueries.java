@@ -12,8 +12,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.archive.ArchiverState;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
+import org.failoverdashboard.core.readiness.ServerConfiguration;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
@@ -37,7 +39,71 @@ final class ReadinessQueries {
 
   private static final Map<Kind, String> QUERIES_BY_KIND = new EnumMap<>(Kind.class);
 
+  /**
+   * The kinds that no operation depends on, with their checks. Without any other kind, a check
+   * could allow an unsafe operation, so the server counts as not inspected.
+   */
+  private static final Map<Kind, String> OPTIONAL_KINDS =
+      new EnumMap<>(
+          Map.of(
+              Kind.CLIENT,
+              "clients-refused",
+              Kind.LOCALES,
+              "other-locales",
+              Kind.ARCHIVE_FAILURE,
+              "archiving-fails",
+              Kind.PGPOOL,
+              "pgpool"));
+
+  private static final String HBA_CHECKS =
+      "hba-invalid, clients-refused, standby-refused, not-followed, not-followed-synchronous";
+  private static final String SETTING_CHECKS = "settings-differ, less-kept-after";
+  private static final String FILE_CHECKS =
+      "settings-unreadable, alter-system-fails, wal-retention-low";
+
+  /** The checks that are skipped or incomplete without a privilege. */
+  private static final Map<String, String> CHECKS_BY_PRIVILEGE =
+      Map.of(
+          "watch",
+          "wal-gone, archiving-stalled",
+          "read-settings",
+          SETTING_CHECKS + ", upstream-unreadable, password-logged",
+          PrivilegeQueries.READ_SETTINGS_FILES,
+          FILE_CHECKS + ", settings-differ",
+          PrivilegeQueries.READ_ACCESS_RULES,
+          HBA_CHECKS,
+          PrivilegeQueries.SET_SLOT_NAME,
+          "alter-system-fails");
+
+  private static final String RECOVERY_PROGRAMS_SQL =
+      """
+      select name, program
+      from pg_settings, substring(setting from '^\\s*(/[^\\s"'';|&%]+)') program
+      where name in ('restore_command', 'recovery_end_command') and pg_is_in_recovery()
+        and setting !~ '[|;]' and program is not null
+      """;
+
   static {
+    // Without this role, PostgreSQL hides the details of other users' sessions and raises no error.
+    QUERIES_BY_KIND.put(
+        Kind.UNVERIFIED,
+        """
+        select '{checks}',
+          'the role cannot see the sessions of other users', format('GRANT pg_read_all_stats TO %I', current_user)
+        where not pg_has_role('pg_read_all_stats', 'usage')
+        """
+            .replace("{checks}", ServerInspection.SESSION_CHECKS));
+    QUERIES_BY_KIND.put(
+        Kind.RECOVERY_PROGRAM,
+        """
+        select name, concat_ws('; ',
+          case when not pg_has_role('pg_read_server_files', 'usage')
+            then 'GRANT pg_read_server_files TO ' || quote_ident(current_user) end,
+          case when not has_function_privilege('pg_stat_file(text, boolean)', 'execute')
+            then 'GRANT EXECUTE ON FUNCTION pg_stat_file(text, boolean) TO ' || quote_ident(current_user) end), ''
+        from (%s) programs
+        """
+            .formatted(RECOVERY_PROGRAMS_SQL));
     QUERIES_BY_KIND.put(
         Kind.SERVER,
         """
@@ -57,7 +123,11 @@ final class ReadinessQueries {
                 ArchiverState.NO_OP_COMMAND_REGEX, String.join("', '", ServerInspection.SETTINGS)));
     QUERIES_BY_KIND.put(
         Kind.DATABASE,
-        "select quote_ident(current_database()), pg_postmaster_start_time()::text, ''");
+        """
+        select quote_ident(current_database()), pg_postmaster_start_time()::text,
+          concat(pg_conf_load_time(), ' ', count(*))
+        from pg_database where has_database_privilege(oid, 'connect')
+        """);
     // It goes before ALTER SYSTEM: PostgreSQL manual, 19.1.4 "Parameter Interaction via the Shell".
     QUERIES_BY_KIND.put(
         Kind.COMMAND_LINE,
@@ -119,6 +189,7 @@ final class ReadinessQueries {
         Kind.CLIENT,
         """
         select distinct host(client_addr), '', '' from pg_stat_activity
+          left join pg_stat_ssl using (pid) left join pg_stat_gssapi using (pid)
         where backend_type = 'client backend' and client_addr is not null
           and client_addr is distinct from inet_server_addr() and not pg_is_in_recovery()
           and application_name !~ '^failover-dashboard$|slotsync worker$'
@@ -231,12 +302,8 @@ final class ReadinessQueries {
         "select hold, '', '' from (%s) holds".formatted(OwnershipMarkerWriter.MARKERS_SQL));
   }
 
-  private static final String COMBINED_SQL =
-      QUERIES_BY_KIND.entrySet().stream()
-          .map(query ->
-              "select '%s', * from (%s) as q%d(a, b, c)"
-                  .formatted(query.getKey(), query.getValue(), query.getKey().ordinal()))
-          .collect(Collectors.joining(" union all "));
+  private static final String COMBINED_SQL = combine(_ -> true);
+  private static final String REQUIRED_SQL = combine(kind -> !OPTIONAL_KINDS.containsKey(kind));
 
   private static final String FILE_SETTINGS_SQL =
       """
@@ -295,33 +362,70 @@ final class ReadinessQueries {
 
   private static final String MISSING_PROGRAM_SQL =
       """
-      select 'MISSING_PROGRAM', name, program, ''
-      from (
-        select name, substring(setting from '^\\s*(/[^\\s"'';|&%]+)') as program from pg_settings
-        where name in ('restore_command', 'recovery_end_command') and pg_is_in_recovery()
-          and setting !~ '[|;]'
-      ) commands
-      where program is not null and (pg_stat_file(program, true)).size is null
-      """;
+      select 'MISSING_PROGRAM', name, program, '' from (%s) programs
+      where (pg_stat_file(program, true)).size is null
+      """
+          .formatted(RECOVERY_PROGRAMS_SQL);
 
   private ReadinessQueries() {}
 
+  private static String combine(Predicate<Kind> kinds) {
+    return QUERIES_BY_KIND.entrySet().stream()
+        .filter(query -> kinds.test(query.getKey()))
+        .map(query ->
+            "select '%s', * from (%s) as q%d(a, b, c)"
+                .formatted(query.getKey(), query.getValue(), query.getKey().ordinal()))
+        .collect(Collectors.joining(" union all "));
+  }
+
   static ServerInspection collectFacts(Connection connection, Node node) throws SQLException {
-    List<Fact> facts = new ArrayList<>();
-    collectFacts(connection, COMBINED_SQL, facts);
+    try {
+      return inspect(connection, node);
+    } catch (SQLException failure) {
+      if (!MissingGrants.INSUFFICIENT_PRIVILEGE.equals(failure.getSQLState())) {
+        throw failure;
+      }
+      return new ServerInspection(
+          node,
+          new ServerInspection.Refusal(
+              MissingGrants.INSUFFICIENT_PRIVILEGE, Sql.errorSummary(failure)),
+          List.of(),
+          List.of(unverified(connection, ServerInspection.ALL_CHECKS, REQUIRED_SQL, failure)));
+    }
+  }
+
+  private static ServerInspection inspect(Connection connection, Node node) throws SQLException {
+    List<Fact> facts = collectCatalogFacts(connection);
     checkUpstream(connection, facts);
     List<NodePrivilege> privileges = PrivilegeQueries.query(connection);
+    for (NodePrivilege privilege : privileges) {
+      String checks = CHECKS_BY_PRIVILEGE.get(privilege.right());
+      // The check alter-system-off reports a privilege that no statement can grant.
+      if (checks != null
+          && !privilege.given()
+          && !privilege.grant().startsWith("allow_alter_system")) {
+        facts.add(Fact.unverified(checks, "the role lacks a privilege", privilege.grant()));
+      }
+    }
     if (isGranted(privileges, PrivilegeQueries.READ_SETTINGS_FILES)) {
       collectFacts(connection, FILE_SETTINGS_SQL, facts);
     }
     if (isGranted(privileges, "watch")) {
-      collectFileFacts(connection, OLDEST_WAL_SQL + " union all " + ARCHIVE_DELAY_SQL, facts);
+      collectOptional(
+          connection,
+          "wal-gone, archiving-stalled",
+          OLDEST_WAL_SQL + " union all " + ARCHIVE_DELAY_SQL,
+          facts);
     }
     if (isGranted(privileges, PrivilegeQueries.READ_ACCESS_RULES)) {
-      collectFileFacts(connection, ACCESS_RULES_SQL, facts);
+      collectOptional(connection, HBA_CHECKS, ACCESS_RULES_SQL, facts);
     }
-    if (isGranted(privileges, PrivilegeQueries.END_SUPERUSER_SESSIONS)) {
-      collectFileFacts(connection, MISSING_PROGRAM_SQL, facts);
+    checkRecoveryPrograms(connection, facts);
+    ServerConfiguration configuration = null;
+    try {
+      configuration = ConfigurationQuery.read(connection, privileges, facts);
+    } catch (SQLException failure) {
+      facts.add(unverified(connection, SETTING_CHECKS, "", failure));
     }
     // Since version 19, a logical slot raises the effective level above wal_level = replica.
     boolean logicalDecoding =
@@ -336,23 +440,72 @@ final class ReadinessQueries {
         privileges,
         facts,
         logicalDecoding ? LogicalSlotSql.read(connection) : LogicalSlotState.NONE,
-        ConfigurationQuery.read(connection, privileges, facts));
+        configuration);
   }
 
-  /**
-   * A file that cannot be opened is an error of the view (PostgreSQL's hbafuncs.c, {@code
-   * fill_hba_view}), while the server goes by the rules that it has read. One that it may not look
-   * at is, too.
-   */
-  private static void collectFileFacts(Connection connection, String sql, List<Fact> facts)
-      throws SQLException {
+  /** Takes one round trip, unless a query fails. */
+  private static List<Fact> collectCatalogFacts(Connection connection) throws SQLException {
+    List<Fact> facts = new ArrayList<>();
     try {
-      collectFacts(connection, sql, facts);
+      collectFacts(connection, COMBINED_SQL, facts);
     } catch (SQLException failure) {
       if (AlterSystemCheck.isInterrupted(failure)) {
         throw failure;
       }
+      collectFacts(connection, REQUIRED_SQL, facts);
+      for (Map.Entry<Kind, String> optional : OPTIONAL_KINDS.entrySet()) {
+        collectOptional(connection, optional.getValue(), combine(optional.getKey()::equals), facts);
+      }
     }
+    return facts;
+  }
+
+  private static void checkRecoveryPrograms(Connection connection, List<Fact> facts)
+      throws SQLException {
+    List<Fact> programs = facts.stream().filter(it -> it.kind() == Kind.RECOVERY_PROGRAM).toList();
+    if (programs.isEmpty()) {
+      return;
+    }
+    String checks =
+        programs.stream()
+            .map(it ->
+                it.name().equals("restore_command")
+                    ? "restore-command-missing"
+                    : "end-command-missing")
+            .collect(Collectors.joining(", "));
+    String grants = programs.getFirst().value();
+    if (grants.isEmpty()) {
+      collectOptional(connection, checks, MISSING_PROGRAM_SQL, facts);
+    } else {
+      facts.add(
+          Fact.unverified(
+              checks,
+              "testing the program's path needs access to all of the server's files",
+              grants));
+    }
+  }
+
+  /** Adds the query's facts, or the reason why these checks could not run. */
+  private static void collectOptional(
+      Connection connection, String checks, String sql, List<Fact> facts) throws SQLException {
+    try {
+      collectFacts(connection, sql, facts);
+    } catch (SQLException failure) {
+      facts.add(unverified(connection, checks, sql, failure));
+    }
+  }
+
+  /**
+   * Explains why the checks that need this query could not run. Rethrows the loss of the
+   * connection.
+   */
+  private static Fact unverified(
+      Connection connection, String checks, String sql, SQLException failure) throws SQLException {
+    if (AlterSystemCheck.isInterrupted(failure)) {
+      throw failure;
+    }
+    return Fact.unverified(
+        checks, Sql.errorSummary(failure), MissingGrants.find(connection, sql, failure));
   }
 
   static boolean isGranted(List<NodePrivilege> privileges, String right) {
@@ -395,6 +548,12 @@ final class ReadinessQueries {
           facts.add(new Fact(Kind.CHECKS_HOST, "", "", ""));
         }
         facts.addAll(PasswordFile.readMatchingLines(connection, conninfo));
+      } catch (SQLException failure) {
+        // Reading the file needs PL/pgSQL. The host checks test the same logins, or report that
+        // they could not.
+        if (!MissingGrants.INSUFFICIENT_PRIVILEGE.equals(failure.getSQLState())) {
+          throw failure;
+        }
       } catch (IllegalArgumentException parseError) {
         facts.add(
             new Fact(Kind.UNREADABLE_UPSTREAM, String.valueOf(parseError.getMessage()), "", ""));

@@ -33,8 +33,9 @@ record ServerCertificate(Instant end, boolean named) {
   private static final int SSL_REQUEST_CODE = 80_877_103;
   private static final int SSL_SUPPORTED = 'S';
 
-  /** Empty where the server offers no encryption, or shows no certificate now. */
-  static Optional<ServerCertificate> fetch(Node node, Duration timeout) {
+  /** Empty where the server offers no encryption. */
+  static Optional<ServerCertificate> fetch(Node node, Duration timeout)
+      throws IOException, GeneralSecurityException {
     HostPort address = node.address();
     int timeoutMillis = Math.toIntExact(timeout.toMillis());
     try (Socket plainSocket = new Socket()) {
@@ -48,8 +49,6 @@ record ServerCertificate(Instant end, boolean named) {
         return Optional.empty();
       }
       return readFromHandshake(plainSocket, node);
-    } catch (IOException | GeneralSecurityException failure) {
-      return Optional.empty();
     }
   }
 

@@ -1,5 +1,7 @@
 package org.failoverdashboard.failover.internal.readiness;
 
+import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -26,6 +28,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 /** Collects the facts for the readiness checks from one server, with timeouts. */
 final class ServerInspector {
   private static final Duration CERTIFICATE_MAX_AGE = Duration.ofHours(1);
+  private static final Duration CERTIFICATE_RETRY_INTERVAL = Duration.ofSeconds(20);
   private static final Duration SIZE_MAX_AGE = Duration.ofMinutes(10);
   private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(30);
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
@@ -34,7 +37,12 @@ final class ServerInspector {
   private static final Duration SHORT_QUERY_TIMEOUT = Duration.ofMillis(500);
 
   /** What certificate a server showed, and when it was asked. */
-  private record Certificate(Optional<ServerCertificate> shown, long askedNanos) {}
+  private record Certificate(
+      Optional<ServerCertificate> shown, List<Fact> unverified, long askedNanos) {
+    Duration maxAge() {
+      return unverified.isEmpty() ? CERTIFICATE_MAX_AGE : CERTIFICATE_RETRY_INTERVAL;
+    }
+  }
 
   private record Size(Optional<Long> bytes, long readNanos) {}
 
@@ -127,7 +135,12 @@ final class ServerInspector {
       ServerInspection inspection =
           connections.withNewConnection(
               node, timeout, session -> ReadinessQueries.collectFacts(session, node));
-      List<Fact> unloggedTables = inspection.inRecovery() ? List.of() : unlogged.cachedFacts(node);
+      if (inspection.refusal() != null) {
+        return inspection;
+      }
+      String access = inspection.all(Kind.DATABASE).map(Fact::more).findFirst().orElse("");
+      List<Fact> unloggedTables =
+          inspection.inRecovery() ? List.of() : unlogged.cachedFacts(node, access);
       return inspection
           .and(certificateFacts(node))
           .and(unloggedTables)
@@ -149,14 +162,32 @@ final class ServerInspector {
     long now = time.nanoTime();
     certificates
         .values()
-        .removeIf(cachedEntry -> now - cachedEntry.askedNanos() > CERTIFICATE_MAX_AGE.toNanos());
+        .removeIf(cachedEntry -> now - cachedEntry.askedNanos() > cachedEntry.maxAge().toNanos());
     Certificate cachedEntry = certificates.get(node.id());
     // An expired certificate blocks operations, so its renewal must show at once.
     if (cachedEntry == null || cachedEntry.shown().filter(this::hasExpired).isPresent()) {
-      cachedEntry = new Certificate(ServerCertificate.fetch(node, QUERY_TIMEOUT), now);
+      cachedEntry = fetchCertificate(node, now);
       certificates.put(node.id(), cachedEntry);
     }
-    return cachedEntry.shown().stream().flatMap(certificate -> toFacts(node, certificate)).toList();
+    return cachedEntry
+        .shown()
+        .map(certificate -> toFacts(node, certificate).toList())
+        .orElse(cachedEntry.unverified());
+  }
+
+  private static Certificate fetchCertificate(Node node, long now) {
+    try {
+      return new Certificate(ServerCertificate.fetch(node, QUERY_TIMEOUT), List.of(), now);
+    } catch (IOException | GeneralSecurityException failure) {
+      return new Certificate(
+          Optional.empty(),
+          List.of(
+              Fact.unverified(
+                  "certificate-ends, certificate-expired",
+                  "the TLS handshake failed: " + failure.getMessage(),
+                  "")),
+          now);
+    }
   }
 
   private Stream<Fact> toFacts(Node node, ServerCertificate certificate) {

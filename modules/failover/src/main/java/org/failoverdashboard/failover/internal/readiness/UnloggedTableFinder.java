@@ -2,15 +2,16 @@ package org.failoverdashboard.failover.internal.readiness;
 
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
@@ -23,30 +24,41 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * database, so it runs hourly in the background.
  */
 final class UnloggedTableFinder {
-  private static final Logger LOG = System.getLogger(UnloggedTableFinder.class.getName());
+  private static final String CHECK = "unlogged-tables";
+  private static final Duration RETRY_INTERVAL = Duration.ofMinutes(10);
   private static final Duration REFRESH_INTERVAL = Duration.ofHours(1);
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
 
   /** One sign-in each. */
-  private static final int MAX_DATABASES = 20;
+  private static final int MAX_DATABASES = 200;
+
+  private static final int MAX_REPORTED_FAILURES = 5;
 
   private static final String DATABASES_SQL =
       """
-      select coalesce(string_agg(datname, '/'), '') from (
-        select datname::text as datname from pg_database where datallowconn and not datistemplate
-          and has_database_privilege(oid, 'connect') order by datname limit %d) them\
-      """
-          .formatted(MAX_DATABASES);
+      select datname, case when has_database_privilege(oid, 'connect') then ''
+        else format('GRANT CONNECT ON DATABASE %I TO %I', datname, current_user) end
+      from pg_database where datallowconn and not datistemplate and datconnlimit <> -2 order by datname
+      """;
 
   private static final String COUNT_SQL =
       "select count(*)::text from pg_class where relpersistence = 'u' and relkind in ('r', 'm')";
 
-  private record Asked(List<Fact> found, long nanos) {}
+  private record Database(String name, String missingGrant) {}
+
+  private record Asked(List<Fact> found, String access, long nanos) {
+    boolean isCurrent(String currentAccess, long now) {
+      boolean complete = found.stream().noneMatch(it -> it.kind() == Kind.UNVERIFIED);
+      return access.equals(currentAccess)
+          && now - nanos <= (complete ? REFRESH_INTERVAL : RETRY_INTERVAL).toNanos();
+    }
+  }
 
   private final NodeConnections connections;
   private final ThreadFactory threads;
   private final Time time;
   private final Map<NodeId, Asked> lastScans = new ConcurrentHashMap<>();
+  private final Set<NodeId> runningScans = ConcurrentHashMap.newKeySet();
 
   UnloggedTableFinder(NodeConnections connections, ThreadFactory threads, Time time) {
     this.connections = connections;
@@ -54,44 +66,74 @@ final class UnloggedTableFinder {
     this.time = time;
   }
 
-  /** What was found last; begins to ask again when that is long ago. */
-  List<Fact> cachedFacts(Node primary) {
+  /**
+   * Returns the result of the last scan, and starts another if it is outdated.
+   *
+   * @param access changes after a reload or a grant, which may admit the role to other databases
+   */
+  List<Fact> cachedFacts(Node primary, String access) {
     long now = time.nanoTime();
     Asked lastScan = lastScans.get(primary.id());
-    List<Fact> cachedFacts = lastScan == null ? List.of() : lastScan.found();
-    if (lastScan == null || now - lastScan.nanos() > REFRESH_INTERVAL.toNanos()) {
-      lastScans.put(primary.id(), new Asked(cachedFacts, now));
+    if ((lastScan == null || !lastScan.isCurrent(access, now)) && runningScans.add(primary.id())) {
       threads
-          .newThread(() -> lastScans.put(primary.id(), new Asked(queryDatabases(primary), now)))
+          .newThread(() -> {
+            try {
+              lastScans.put(primary.id(), new Asked(queryDatabases(primary), access, now));
+            } finally {
+              runningScans.remove(primary.id());
+            }
+          })
           .start();
     }
-    return cachedFacts;
+    return lastScan == null ? List.of() : lastScan.found();
   }
 
   private List<Fact> queryDatabases(Node primary) {
-    List<Fact> facts = new ArrayList<>();
+    List<Database> databases;
     try {
-      String databaseNames =
-          connections.withNewConnection(primary, QUERY_TIMEOUT, it -> text(it, DATABASES_SQL));
-      for (String database : databaseNames.split("/")) {
-        String tableCount = countUnloggedTables(database, primary);
-        if (!tableCount.equals("0")) {
-          facts.add(new Fact(Kind.UNLOGGED, database, tableCount, ""));
-        }
-      }
+      databases =
+          connections.withNewConnection(
+              primary,
+              QUERY_TIMEOUT,
+              it ->
+                  Sql.list(
+                      it, DATABASES_SQL, row -> new Database(row.getString(1), row.getString(2))));
     } catch (SQLException failure) {
-      LOG.log(Level.DEBUG, "databases of {0}: {1}", primary.name(), failure.getMessage());
+      return List.of(Fact.unverified(CHECK, Sql.errorSummary(failure), ""));
+    }
+    List<Fact> facts = new ArrayList<>();
+    List<String> failures = new ArrayList<>();
+    for (Database database : databases.stream().limit(MAX_DATABASES).toList()) {
+      try {
+        inspect(database, primary).ifPresent(facts::add);
+      } catch (SQLException failure) {
+        failures.add("database " + database.name() + ": " + Sql.errorSummary(failure));
+      }
+    }
+    failures.stream()
+        .limit(MAX_REPORTED_FAILURES)
+        .forEach(reason -> facts.add(Fact.unverified(CHECK, reason, "")));
+    if (failures.size() > MAX_REPORTED_FAILURES) {
+      facts.add(Fact.unverified(CHECK, failures.size() + " databases failed in total", ""));
+    }
+    if (databases.size() > MAX_DATABASES) {
+      facts.add(
+          Fact.unverified(
+              CHECK, "only the first " + MAX_DATABASES + " databases are searched", ""));
     }
     return List.copyOf(facts);
   }
 
-  /** pg_hba.conf may allow access to only some databases. */
-  private String countUnloggedTables(String database, Node primary) {
-    try {
-      return connections.inDatabase(database, primary, QUERY_TIMEOUT, it -> text(it, COUNT_SQL));
-    } catch (SQLException failure) {
-      LOG.log(Level.DEBUG, "{0} of {1}: {2}", database, primary.name(), failure.getMessage());
-      return "0";
+  private Optional<Fact> inspect(Database database, Node primary) throws SQLException {
+    if (!database.missingGrant().isEmpty()) {
+      return Optional.of(
+          Fact.unverified(
+              CHECK, "the role may not connect to every database", database.missingGrant()));
     }
+    String count =
+        connections.inDatabase(database.name(), primary, QUERY_TIMEOUT, it -> text(it, COUNT_SQL));
+    return count.equals("0")
+        ? Optional.empty()
+        : Optional.of(new Fact(Kind.UNLOGGED, database.name(), count, ""));
   }
 }

@@ -234,8 +234,9 @@ final class ReadinessQueriesIT {
     try (LabServers.Connections connections = new LabServers.Connections("actor", "a")) {
       UnloggedTableFinder tables =
           new UnloggedTableFinder(connections, Thread::new, new SystemTime());
-      Eventually.holds("the unlogged table", () -> !tables.cachedFacts(node(primary)).isEmpty());
-      assertThat(tables.cachedFacts(node(primary)))
+      Eventually.holds(
+          "the unlogged table", () -> !tables.cachedFacts(node(primary), "").isEmpty());
+      assertThat(tables.cachedFacts(node(primary), ""))
           .containsExactly(new Fact(Kind.UNLOGGED, "shop", "1", ""));
     }
   }
