@@ -31,7 +31,7 @@ public interface ClientPaths {
   /**
    * A period without a confirmed route.
    *
-   * @param after the last successful test before it, or the start of the tests
+   * @param after the last successful or inconclusive test before it, or the start of the tests
    * @param until the first successful test after it
    */
   record Interruption(Instant after, Instant until) {}

@@ -199,9 +199,12 @@ final class StoredInventory extends FixedInventory {
       List<Cluster> loadedClusters = new ArrayList<>();
       while (row.next()) {
         UUID primary = row.getObject(5, UUID.class);
+        // The placeholder gives each instance its own path to a client address.
+        String declared = row.getString("client_routing");
         routing.put(
             new ClusterId(row.getObject(1, UUID.class)),
-            DeclaredRouting.fromJson(row.getString("client_routing")));
+            DeclaredRouting.fromJson(
+                declared == null ? null : declared.replace("{instance}", settings.name())));
         cloudNativePg.put(
             new ClusterId(row.getObject(1, UUID.class)),
             Objects.requireNonNullElse(row.getString("cloudnativepg"), ""));

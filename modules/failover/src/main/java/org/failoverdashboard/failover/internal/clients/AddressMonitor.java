@@ -2,6 +2,7 @@ package org.failoverdashboard.failover.internal.clients;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -26,9 +27,11 @@ final class AddressMonitor {
   private final AddressProbe probe;
   private final RoutingContext context;
   private final RouteHistory history;
+  private final RouteConfirmations confirmations;
   private final String address;
   private @Nullable NodeId testedPrimary;
   private @Nullable ClientProblem misrouted;
+  private @Nullable ClientProblem unverified;
   private long nextTestNanos;
   private long nextExplanationNanos;
   private long fastUntilNanos;
@@ -38,6 +41,8 @@ final class AddressMonitor {
     this.probe = probe;
     this.context = probe.context();
     this.history = new RouteHistory(context.time().now());
+    this.confirmations =
+        new RouteConfirmations(probe.cluster(), context, probe.cancels().threads());
     this.address = probe.endpoint().address().toString();
     this.status = new AddressStatus(address, null, null, List.of());
     this.fastUntilNanos = context.time().nanoTime();
@@ -60,7 +65,7 @@ final class AddressMonitor {
     return history.awaitsFirstSuccess() && !context.hasPassed(fastUntilNanos);
   }
 
-  private void testIfDue() {
+  private void testIfDue() throws InterruptedException {
     Node primary =
         context
             .primary(probe.cluster())
@@ -75,29 +80,47 @@ final class AddressMonitor {
     if (!Objects.equals(primaryId, testedPrimary)) {
       testedPrimary = primaryId;
       history.reset();
+      confirmations.primaryChanged();
+      unverified = null;
+      nextTestNanos = context.time().nanoTime();
       fastUntilNanos = context.deadlineAfter(FAST_PERIOD);
       publish(null, misrouted);
     }
-    if (primary == null || (history.isConfirmed() && !context.hasPassed(nextTestNanos))) {
+    if (primary == null || !context.hasPassed(nextTestNanos)) {
       return;
     }
-    nextTestNanos = context.deadlineAfter(INTERVAL);
+    long regularTestNanos = context.deadlineAfter(INTERVAL);
+    Instant start = context.time().now();
     try {
       test(primary);
-      publish(history.isConfirmed() ? primary.name() : null, misrouted);
+      if (history.isConfirmed()) {
+        nextTestNanos = regularTestNanos;
+      }
+    } catch (AddressProbe.InconclusiveException inconclusive) {
+      misrouted = null;
+      unverified = unverifiedProblem(inconclusive);
+      history.reset();
+      history.recordUnverified(context.time().now());
+      nextTestNanos = regularTestNanos;
     } catch (SQLException failure) {
-      publish(
-          null,
-          Objects.requireNonNullElse(
-              misrouted,
-              new ClientProblem(
-                  ClientProblem.Cause.ADDRESS_UNVERIFIED,
-                  address,
-                  RoutingContext.describe(failure))));
+      unverified = unverifiedProblem(failure);
+      // An error on the primary neither ends a known outage nor discards a measurement at once.
+      if (misrouted == null && context.hasPassed(fastUntilNanos)) {
+        history.recordUnverified(start);
+        nextTestNanos = regularTestNanos;
+      }
     }
+    publish(
+        history.isConfirmed() && unverified == null ? primary.name() : null,
+        misrouted != null ? misrouted : unverified);
   }
 
-  private void test(Node primary) throws SQLException {
+  private ClientProblem unverifiedProblem(SQLException failure) {
+    return new ClientProblem(
+        ClientProblem.Cause.ADDRESS_UNVERIFIED, address, RoutingContext.describe(failure));
+  }
+
+  private void test(Node primary) throws SQLException, InterruptedException {
     long startNanos = context.time().nanoTime();
     if (probe.reaches(
         primary,
@@ -106,8 +129,20 @@ final class AddressMonitor {
       history.recordSuccess(context.time().now());
       if (history.isConfirmed()) {
         misrouted = null;
+        unverified = null;
+        confirmations.confirm(primary.id());
       }
-    } else if (history.recordFailure(startNanos)
+      return;
+    }
+    // A proxy that responds wrongly fails its own clients, whatever other instances reach.
+    boolean confirmedElsewhere =
+        confirmations.request(primary.id(), isMeasuring() ? Duration.ZERO : TIMEOUT);
+    if (confirmedElsewhere && !probe.cancels().isReachable()) {
+      throw new AddressProbe.InconclusiveException(
+          "the instance %s cannot connect to it, but another instance reaches the primary through it"
+              .formatted(context.monitoring().instanceName()));
+    }
+    if (history.recordFailure(startNanos)
         && (misrouted == null || context.hasPassed(nextExplanationNanos))) {
       misrouted =
           new ClientProblem(ClientProblem.Cause.ADDRESS_MISROUTED, address, probe.explain(primary));

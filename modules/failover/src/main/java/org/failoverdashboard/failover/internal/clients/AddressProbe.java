@@ -4,7 +4,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.ClientRouting.Endpoint;
@@ -18,6 +20,27 @@ record AddressProbe(
     ClusterId cluster, Endpoint endpoint, CancelProbe cancels, RoutingContext context) {
   private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration DIAGNOSIS_TIMEOUT = Duration.ofMillis(500);
+  private static final String INVALID_PASSWORD = "28P01";
+
+  /**
+   * A rejected password or role, an unknown database, a missing privilege, or an unusable login
+   * method.
+   */
+  private static final Set<String> REJECTION_STATES =
+      Set.of(INVALID_PASSWORD, "28000", "3D000", "42501", "08004");
+
+  /** PgBouncer uses one SQLSTATE for all errors, and does not translate its messages. */
+  private static final Pattern POOLER_REJECTION_PATTERN =
+      Pattern.compile("authentication failed|no such user|login rejected|SSL required");
+
+  /** The test failed for a reason that applications need not share. */
+  static final class InconclusiveException extends SQLException {
+    private static final long serialVersionUID = 1L;
+
+    InconclusiveException(String reason) {
+      super(reason);
+    }
+  }
 
   /**
    * Returns whether this many new connections in a row reach the node.
@@ -27,7 +50,12 @@ record AddressProbe(
   boolean reaches(Node node, int connections, Duration timeout) throws SQLException {
     Credentials login = login();
     if (login != null) {
-      return IntStream.range(0, connections).allMatch(_ -> loginProblem(node, login).isEmpty());
+      for (int i = 0; i < connections; i++) {
+        if (loginProblem(node, login, false).isPresent()) {
+          return false;
+        }
+      }
+      return true;
     }
     return context
         .connections()
@@ -54,7 +82,7 @@ record AddressProbe(
   String explain(Node primary) throws SQLException {
     Credentials login = login();
     if (login != null) {
-      return loginProblem(primary, login).orElse(describe(primary, primary));
+      return loginProblem(primary, login, true).orElse(describe(primary, primary));
     }
     return cancels
         .connectionFailure()
@@ -77,7 +105,8 @@ record AddressProbe(
     }
   }
 
-  private Optional<String> loginProblem(Node primary, Credentials login) {
+  private Optional<String> loginProblem(Node primary, Credentials login, boolean diagnose)
+      throws InconclusiveException {
     try {
       Optional<Node> reached = context.identifyServer(cluster, endpoint.address(), login);
       return reached.isEmpty()
@@ -86,8 +115,52 @@ record AddressProbe(
               .filter(node -> !node.id().equals(primary.id()))
               .map(node -> describe(node, primary));
     } catch (SQLException failure) {
+      if (isRejection(failure)) {
+        throw rejected(login, failure);
+      }
+      if (diagnose && cancels.connectionFailure().isEmpty()) {
+        requireValidPassword(primary, login);
+      }
       return Optional.of("the login fails (" + RoutingContext.describe(failure) + ")");
     }
+  }
+
+  private static boolean isRejection(SQLException failure) {
+    return REJECTION_STATES.contains(String.valueOf(failure.getSQLState()))
+        || POOLER_REJECTION_PATTERN.matcher(RoutingContext.describe(failure)).find();
+  }
+
+  /** A pooler can report a password that its server rejects like a server that is down. */
+  private void requireValidPassword(Node primary, Credentials login) throws InconclusiveException {
+    boolean roleExists = false;
+    try {
+      // The server also rejects a user that only the pooler knows.
+      roleExists =
+          context
+              .connections()
+              .withNewConnection(
+                  primary,
+                  SESSION_TIMEOUT,
+                  session ->
+                      Sql.one(
+                          session,
+                          "select to_regrole(quote_ident(?)) is not null",
+                          row -> row.getBoolean(1),
+                          login.user()));
+      if (roleExists) {
+        context.identifyServer(cluster, primary.address(), login);
+      }
+    } catch (SQLException failure) {
+      if (roleExists && INVALID_PASSWORD.equals(failure.getSQLState())) {
+        throw rejected(login, failure);
+      }
+    }
+  }
+
+  private static InconclusiveException rejected(Credentials login, SQLException failure) {
+    return new InconclusiveException(
+        "the check's own login as %s is rejected (%s)"
+            .formatted(login.user(), RoutingContext.describe(failure)));
   }
 
   private static String describe(Node reached, Node primary) {
@@ -106,7 +179,7 @@ record AddressProbe(
               context.inventory().clientSecret(cluster, endpoint.secretId()),
               endpoint.database());
     } catch (MissingSecretException missing) {
-      throw new SQLException(missing.getMessage(), missing);
+      throw new InconclusiveException(RoutingContext.describe(missing));
     }
   }
 }

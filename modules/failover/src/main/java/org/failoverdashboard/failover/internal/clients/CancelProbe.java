@@ -130,6 +130,16 @@ record CancelProbe(HostPort address, ThreadFactory threads, Time time) {
     }
   }
 
+  /** Returns whether this instance can open a TCP connection to the address. */
+  boolean isReachable() {
+    try (Socket socket = new Socket()) {
+      connect(socket);
+      return true;
+    } catch (IOException unreachable) {
+      return false;
+    }
+  }
+
   private void connect(Socket socket) throws IOException {
     socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MILLIS);
     socket.setSoTimeout(TIMEOUT_MILLIS);

@@ -16,13 +16,13 @@ final class RouteHistory {
   private static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
   private int successes;
-  private Instant confirmedAt;
+  private Instant interruptionStart;
   private Instant firstSuccessAt;
   private @Nullable Long failingSinceNanos;
   private @Nullable Interruption lastInterruption;
 
   RouteHistory(Instant start) {
-    confirmedAt = start;
+    interruptionStart = start;
     firstSuccessAt = start;
   }
 
@@ -37,11 +37,11 @@ final class RouteHistory {
       firstSuccessAt = now;
     }
     if (successes == REQUIRED_SUCCESSES - 1) {
-      lastInterruption = new Interruption(confirmedAt, firstSuccessAt);
+      lastInterruption = new Interruption(interruptionStart, firstSuccessAt);
     }
     successes = Math.min(successes + 1, REQUIRED_SUCCESSES);
     if (isConfirmed()) {
-      confirmedAt = now;
+      interruptionStart = now;
       failingSinceNanos = null;
     }
   }
@@ -53,6 +53,12 @@ final class RouteHistory {
       failingSinceNanos = nowNanos;
     }
     return nowNanos - failingSinceNanos >= GRACE_PERIOD.toNanos();
+  }
+
+  /** Clients may have had a route until now, so no interruption includes the time before. */
+  void recordUnverified(Instant now) {
+    successes = 0;
+    interruptionStart = now;
   }
 
   boolean awaitsFirstSuccess() {

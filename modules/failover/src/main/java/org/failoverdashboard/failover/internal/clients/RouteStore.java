@@ -2,6 +2,7 @@ package org.failoverdashboard.failover.internal.clients;
 
 import jakarta.inject.Inject;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -14,9 +15,15 @@ import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
-/** Records what was done to each pooler, so that the next leader instance can finish it. */
+/**
+ * Shares the state of routes between instances: what was done to each pooler, and who reaches the
+ * client address.
+ */
 @SingletonBean
 public final class RouteStore {
+  /** Covers two tests of the client address. */
+  static final Duration CONFIRMATION_LIFETIME = Duration.ofSeconds(15);
+
   /**
    * The recorded state of a pooler.
    *
@@ -98,5 +105,41 @@ public final class RouteStore {
         "delete from pooler_route where cluster_id = ? and pooler = ? and paused = '{}'",
         cluster.value(),
         pooler.toString());
+  }
+
+  /** Asks the other instances to confirm the client address, and returns one that recently did. */
+  Optional<String> requestConfirmation(ClusterId cluster, NodeId primary, String instance)
+      throws SQLException {
+    return Sql.list(
+            dataSource,
+            """
+            with request as (
+              insert into route_confirmation (cluster_id, primary_node) values (?, ?)
+              on conflict (cluster_id, primary_node) do update set requested_at = now()
+              returning confirmed_by, confirmed_at)
+            select confirmed_by from request
+            where confirmed_by <> ? and confirmed_at > now() - ? * interval '1 ms'
+            """,
+            row -> row.getString(1),
+            cluster.value(),
+            primary.value(),
+            instance,
+            CONFIRMATION_LIFETIME.toMillis())
+        .stream()
+        .findFirst();
+  }
+
+  /** Writes nothing unless an instance has asked. */
+  void confirm(ClusterId cluster, NodeId primary, String instance) throws SQLException {
+    Sql.update(
+        dataSource,
+        """
+        update route_confirmation set confirmed_by = ?, confirmed_at = now()
+        where cluster_id = ? and primary_node = ? and requested_at > now() - ? * interval '1 ms'
+        """,
+        instance,
+        cluster.value(),
+        primary.value(),
+        CONFIRMATION_LIFETIME.toMillis());
   }
 }

@@ -43,4 +43,15 @@ class RouteHistoryTest {
         .isEqualTo(
             new ClientPaths.Interruption(Instant.ofEpochSecond(4), Instant.ofEpochSecond(8)));
   }
+
+  @Test
+  void interruptionExcludesTheTimeInWhichTheRouteWasNotVerified() {
+    play("+++--");
+    history.recordUnverified(Instant.ofEpochSecond(5));
+    play("+++");
+
+    assertThat(history.lastInterruption())
+        .isEqualTo(
+            new ClientPaths.Interruption(Instant.ofEpochSecond(5), Instant.ofEpochSecond(6)));
+  }
 }
