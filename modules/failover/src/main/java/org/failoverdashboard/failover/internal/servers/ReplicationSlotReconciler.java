@@ -19,6 +19,7 @@ import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.failover.domain.OrphanSlot;
 import org.failoverdashboard.failover.domain.ServerSlotState;
 import org.failoverdashboard.failover.domain.SlotRules;
 import org.failoverdashboard.failover.domain.SlotTask;
@@ -46,11 +47,18 @@ public final class ReplicationSlotReconciler {
     void save(NodeId node, String value) throws SQLException;
   }
 
+  /** Stores each node's slot name, and the names that a cluster's nodes no longer use. */
+  public interface SlotNames extends NodeSettingStore {
+    Map<ClusterId, Set<String>> readOrphans() throws SQLException;
+
+    void forgetOrphan(ClusterId cluster, String slot) throws SQLException;
+  }
+
   /** A slot for which a warning was emitted. */
   private record Warned(NodeId on, String slot) {}
 
   private final SlotAccess slots;
-  private final NodeSettingStore slotNameStore;
+  private final SlotNames slotNameStore;
   private final NodeSettingStore upstreamStore;
   private final MonitoringService monitoring;
   private final Leadership leadership;
@@ -63,6 +71,8 @@ public final class ReplicationSlotReconciler {
   /** The slots that exceeded the policy's limit in each cluster's previous round. */
   private final Map<ClusterId, Set<Warned>> overLimitSlots = new HashMap<>();
 
+  private final Map<ClusterId, Map<String, OrphanSlot>> orphans = new HashMap<>();
+
   private volatile Map<NodeId, String> slotNames = Map.of();
 
   /**
@@ -71,7 +81,7 @@ public final class ReplicationSlotReconciler {
    */
   public ReplicationSlotReconciler(
       SlotAccess slots,
-      NodeSettingStore slotNameStore,
+      SlotNames slotNameStore,
       NodeSettingStore upstreamStore,
       MonitoringService monitoring,
       Leadership leadership,
@@ -126,10 +136,12 @@ public final class ReplicationSlotReconciler {
     if (!leadership.leading()) {
       return;
     }
+    Map<ClusterId, Set<String>> orphanNames = slotNameStore.readOrphans();
+    orphans.keySet().retainAll(orphanNames.keySet());
     try {
       for (ClusterObserved observed : clusters) {
         if (acceptsWrites(observed) && mayModifySlots(observed.observations().cluster())) {
-          reconcile(observed, storedValues, storedUpstreams);
+          reconcile(observed, storedValues, storedUpstreams, orphanNames);
           reconciledClusters.add(observed.observations().cluster().id());
         }
       }
@@ -162,7 +174,8 @@ public final class ReplicationSlotReconciler {
   private void reconcile(
       ClusterObserved observed,
       Map<NodeId, String> storedValues,
-      Map<NodeId, String> storedUpstreams)
+      Map<NodeId, String> storedUpstreams,
+      Map<ClusterId, Set<String>> orphanNames)
       throws SQLException, InterruptedException {
     Cluster cluster = observed.observations().cluster();
     List<Node> respondingNodes =
@@ -179,6 +192,26 @@ public final class ReplicationSlotReconciler {
     List<SlotTask> tasks = SlotRules.tasks(cluster, List.copyOf(servers), allSlotNames);
     forgetResolvedWarnings(servers, tasks);
     executeTasks(observed, tasks);
+    dropOrphans(cluster, servers, orphanNames.getOrDefault(cluster.id(), Set.of()));
+  }
+
+  private void dropOrphans(Cluster cluster, Collection<ServerSlotState> servers, Set<String> names)
+      throws SQLException {
+    Map<String, OrphanSlot> before =
+        Objects.requireNonNullElse(orphans.remove(cluster.id()), Map.of());
+    for (String name : names) {
+      // A new node may have taken the name in this round.
+      if (servers.stream().anyMatch(server -> server.ownSlot().equals(name))) {
+        continue;
+      }
+      OrphanSlot orphan = before.getOrDefault(name, OrphanSlot.named(name));
+      if (orphan.isSettled(cluster, servers)) {
+        slotNameStore.forgetOrphan(cluster.id(), name);
+      } else {
+        orphan.tasks(servers).forEach(task -> executeTask(cluster, task));
+        orphans.computeIfAbsent(cluster.id(), _ -> new HashMap<>()).put(name, orphan.next(servers));
+      }
+    }
   }
 
   /**

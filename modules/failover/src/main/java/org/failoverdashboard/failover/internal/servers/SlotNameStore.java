@@ -3,21 +3,33 @@ package org.failoverdashboard.failover.internal.servers;
 import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Stores each node's last known replication slot name in the control database. */
 @SingletonBean
-public final class SlotNameStore implements ReplicationSlotReconciler.NodeSettingStore {
+public final class SlotNameStore implements ReplicationSlotReconciler.SlotNames {
   private static final String UPSERT_SLOT_NAME_SQL =
       """
+      with used as (select id, cluster_id, ?::text as slot_name from node where id = ?),
+        remembered as (
+          insert into cluster_slot select cluster_id, slot_name from used on conflict do nothing)
       insert into node_slot (node_id, slot_name)
-      select id, ? from node where id = ?
+      select id, slot_name from used
       on conflict (node_id) do update set slot_name = excluded.slot_name
+      """;
+
+  private static final String ORPHANS_SQL =
+      """
+      select cluster_id, slot_name from cluster_slot
+      except select cluster_id, slot_name from node_slot join node on node.id = node_id
       """;
 
   private final DataSource database;
@@ -40,5 +52,27 @@ public final class SlotNameStore implements ReplicationSlotReconciler.NodeSettin
   @Override
   public void save(NodeId node, String slot) throws SQLException {
     Sql.update(database, UPSERT_SLOT_NAME_SQL, slot, node.value());
+  }
+
+  @Override
+  public Map<ClusterId, Set<String>> readOrphans() throws SQLException {
+    Map<ClusterId, Set<String>> orphans = new HashMap<>();
+    Sql.each(
+        database,
+        ORPHANS_SQL,
+        row ->
+            orphans
+                .computeIfAbsent(new ClusterId(row.getObject(1, UUID.class)), _ -> new HashSet<>())
+                .add(row.getString(2)));
+    return orphans;
+  }
+
+  @Override
+  public void forgetOrphan(ClusterId cluster, String slot) throws SQLException {
+    Sql.update(
+        database,
+        "delete from cluster_slot where cluster_id = ? and slot_name = ?",
+        cluster.value(),
+        slot);
   }
 }

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** Alpha is the primary; beta streams from it by the slot of its name. */
 class ReplicationSlotReconcilerTest
-    implements ReplicationSlotReconciler.NodeSettingStore,
+    implements ReplicationSlotReconciler.SlotNames,
         ReplicationSlotReconciler.SlotAccess,
         FakeLeaderInstance,
         ParallelExecutor {
@@ -51,6 +52,7 @@ class ReplicationSlotReconcilerTest
   private final Node alpha = OneCluster.node("alpha", 1);
   private final Node beta = OneCluster.node("beta", 2);
   private final Map<NodeId, String> storedValues = new HashMap<>();
+  private final Set<String> orphans = new HashSet<>();
   private final Upstreams upstreams = new Upstreams();
   private String upstream = "host=alpha";
   private final Map<Node, List<ReplicationSlot>> slots = new HashMap<>();
@@ -105,6 +107,50 @@ class ReplicationSlotReconcilerTest
                       + " from it");
           assertThat(event.payload()).containsEntry("node", "alpha").containsEntry("slot", "beta");
         });
+  }
+
+  @Test
+  void dropsTheSlotsOfADeletedNodeAlsoOnAServerThatReturnsLater() throws SQLException {
+    orphans.add("gamma");
+    slots.put(beta, List.of(slotOfDeletedNode(false)));
+    downNodes.add("beta");
+    reconciler.reconcile();
+    downNodes.clear();
+    reconciler.reconcile();
+    assertThat(executedTasks).doesNotContain("Drop gamma on beta");
+
+    reconciler.reconcile();
+    assertThat(executedTasks).contains("Drop gamma on beta");
+
+    slots.clear();
+    reconciler.reconcile();
+    assertThat(orphans).isEmpty();
+  }
+
+  @Test
+  void deletedNodeThatKeepsStreamingKeepsItsSlot() throws SQLException {
+    orphans.add("gamma");
+    for (int round = 0; round < 25; round++) {
+      boolean restarting = round == 3;
+      slots.put(alpha, List.of(slotOfDeletedNode(!restarting)));
+      reconciler.reconcile();
+    }
+    assertThat(executedTasks).noneMatch(task -> task.startsWith("Drop"));
+    assertThat(orphans).isEmpty();
+  }
+
+  private static ReplicationSlot slotOfDeletedNode(boolean active) {
+    return new ReplicationSlot("gamma", active, new Lsn(1), 0, false, false);
+  }
+
+  @Override
+  public Map<ClusterId, Set<String>> readOrphans() {
+    return Map.of(all().getFirst().observations().cluster().id(), Set.copyOf(orphans));
+  }
+
+  @Override
+  public void forgetOrphan(ClusterId cluster, String slot) {
+    orphans.remove(slot);
   }
 
   @Test

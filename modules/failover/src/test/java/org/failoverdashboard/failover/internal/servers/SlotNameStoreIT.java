@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.internal.OneCluster;
 import org.failoverdashboard.failover.internal.repository.StandbyUpstreamStore;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -27,6 +29,18 @@ class SlotNameStoreIT extends OneCluster {
 
     assertThat(new SlotNameStore(database).read())
         .containsExactly(Map.entry(candidate.id(), "heir"));
+  }
+
+  @Test
+  void remembersTheNamesOfRenamedSlotsAndDeletedNodes() throws SQLException {
+    SlotNameStore slots = new SlotNameStore(database);
+    slots.save(candidate.id(), "first");
+    slots.save(candidate.id(), "second");
+    assertThat(slots.readOrphans().values()).containsExactly(Set.of("first"));
+
+    slots.forgetOrphan(slots.readOrphans().keySet().iterator().next(), "first");
+    Sql.update(database, "delete from node where id = ?", candidate.id().value());
+    assertThat(slots.readOrphans().values()).containsExactly(Set.of("second"));
   }
 
   @Test
