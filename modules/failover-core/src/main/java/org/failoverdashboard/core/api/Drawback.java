@@ -29,6 +29,7 @@ public record Drawback(String node, Harm harm, String check) {
           "other-locales",
           "no-fsync",
           "no-rewind-from",
+          "consumer-refused",
           "standby-refused");
 
   /** Returns the drawbacks of all standbys, most harmful first. */

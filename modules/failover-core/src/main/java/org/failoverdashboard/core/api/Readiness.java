@@ -101,6 +101,10 @@ public record Readiness(
           "archiving-stalled",
           "archive-gap",
           "archive-gap-permanent",
+          "clients-refused",
+          "consumer-lost",
+          "idle-application-refused",
+          "slot-retains-wal",
           "logical-consumers-blocked");
 
   private static final Set<String> REWIND_BLOCKERS =

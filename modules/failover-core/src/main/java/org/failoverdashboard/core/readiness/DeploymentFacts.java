@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.core.api.InstallationLayout;
+import org.failoverdashboard.core.api.TrackedDependent;
 import org.failoverdashboard.core.archive.ArchiveGap;
 import org.failoverdashboard.monitoring.api.sharing.PeerView;
 import org.failoverdashboard.monitoring.api.views.ReplayBacklog;
@@ -34,7 +35,8 @@ public record DeploymentFacts(
     Set<Safeguard> safeguards,
     List<PeerView> peerViews,
     List<ReplayBacklog> replayBacklogs,
-    InstallationLayout layout) {
+    InstallationLayout layout,
+    List<TrackedDependent> dependents) {
   /** Creates the facts that all clusters share. */
   public DeploymentFacts(
       boolean rejoins,
@@ -54,7 +56,8 @@ public record DeploymentFacts(
         Set.of(),
         List.of(),
         List.of(),
-        InstallationLayout.UNKNOWN);
+        InstallationLayout.UNKNOWN,
+        List.of());
   }
 
   public DeploymentFacts withClientProblems(List<ClientProblem> problems) {
@@ -70,7 +73,8 @@ public record DeploymentFacts(
         safeguards,
         peerViews,
         replayBacklogs,
-        layout);
+        layout,
+        dependents);
   }
 
   /** Host access replaces the configured rejoin command. */
@@ -87,7 +91,8 @@ public record DeploymentFacts(
         safeguards,
         peerViews,
         replayBacklogs,
-        layout);
+        layout,
+        dependents);
   }
 
   public DeploymentFacts withArchiveGaps(List<ArchiveGap> gaps) {
@@ -103,7 +108,8 @@ public record DeploymentFacts(
         safeguards,
         peerViews,
         replayBacklogs,
-        layout);
+        layout,
+        dependents);
   }
 
   public DeploymentFacts withSafeguards(Set<Safeguard> expected) {
@@ -119,7 +125,8 @@ public record DeploymentFacts(
         expected,
         peerViews,
         replayBacklogs,
-        layout);
+        layout,
+        dependents);
   }
 
   public DeploymentFacts withReplayBacklogs(List<ReplayBacklog> backlogs) {
@@ -135,7 +142,8 @@ public record DeploymentFacts(
         safeguards,
         peerViews,
         backlogs,
-        layout);
+        layout,
+        dependents);
   }
 
   public DeploymentFacts withLayout(InstallationLayout current) {
@@ -151,7 +159,8 @@ public record DeploymentFacts(
         safeguards,
         peerViews,
         replayBacklogs,
-        current);
+        current,
+        dependents);
   }
 
   public DeploymentFacts withPeerViews(List<PeerView> views) {
@@ -167,6 +176,24 @@ public record DeploymentFacts(
         safeguards,
         views,
         replayBacklogs,
-        layout);
+        layout,
+        dependents);
+  }
+
+  public DeploymentFacts withDependents(List<TrackedDependent> remembered) {
+    return new DeploymentFacts(
+        rejoins,
+        rejoinsByName,
+        stopsPrimary,
+        controlRegion,
+        betterControlRegion,
+        clientProblems,
+        hostChecks,
+        archiveGaps,
+        safeguards,
+        peerViews,
+        replayBacklogs,
+        layout,
+        remembered);
   }
 }

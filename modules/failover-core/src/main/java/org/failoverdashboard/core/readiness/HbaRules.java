@@ -1,21 +1,24 @@
 package org.failoverdashboard.core.readiness;
 
+import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.failoverdashboard.common.network.CidrRange;
+import org.failoverdashboard.core.api.Dependent;
+import org.failoverdashboard.core.api.Dependent.DependentKind;
+import org.failoverdashboard.core.api.Dependent.Transport;
+import org.failoverdashboard.core.api.TrackedDependent;
+import org.failoverdashboard.core.api.TrackedDependent.Sighting;
+import org.failoverdashboard.core.dependents.ClientAccess;
+import org.failoverdashboard.core.dependents.ClientAccess.ClientSessions;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
-import org.failoverdashboard.regions.api.inventory.Node;
 
-/**
- * Evaluates a standby's pg_hba.conf for the current replication and client addresses. The first
- * matching entry decides, and no match means rejection (PostgreSQL manual, 20.1 "The pg_hba.conf
- * File").
- */
+/** Evaluates each candidate's pg_hba.conf for the other standbys and the cluster's dependents. */
 final class HbaRules {
-  /** The most client addresses listed in one finding. */
+
+  /** The most clients listed in one finding. */
   private static final int MAX_LISTED = 5;
 
   private HbaRules() {}
@@ -28,97 +31,112 @@ final class HbaRules {
             context
                 .standbys()
                 .filter(other -> rejectsStandby(context, leader, other))
-                .map(other ->
-                    Hit.onServer(
-                        leader,
-                        other.node().name(),
-                        String.join(", ", sourceAddresses(context, other)))));
+                .flatMap(other ->
+                    streamsOf(context, other).stream()
+                        .map(it -> Hit.onServer(leader, other.node().name(), it.address()))));
   }
 
   /**
-   * Whether one standby would not let another stream from it, by the addresses from which that one
-   * streams now. Where several have its name, all of them have to be refused.
+   * Whether one standby would reject the replication connection of another. If several connections
+   * have that standby's name, all must be rejected.
    */
   static boolean rejectsStandby(
       ReadinessContext context, ServerInspection leader, ServerInspection other) {
-    List<Fact> rules = leader.all(Kind.REPLICATION_RULE).toList();
-    List<String> sourceAddresses = sourceAddresses(context, other);
+    List<Dependent> streams = streamsOf(context, other);
     return leader != other
-        && !rules.isEmpty()
-        && !sourceAddresses.isEmpty()
-        && sourceAddresses.stream().noneMatch(address -> acceptsAddress(rules, address));
+        && !streams.isEmpty()
+        && streams.stream().allMatch(leader.access()::rejects);
   }
 
   /**
-   * Finds candidates that would reject current clients. The finding is cluster-wide if every
-   * candidate rejects all of them.
+   * Finds candidates that would reject an application. The finding is cluster-wide if every
+   * candidate rejects all that are connected; otherwise it ranks the candidates.
    */
   static Stream<Hit> findRejectedClients(ReadinessContext context) {
-    List<String> clientAddresses =
-        context
-            .primaryFacts(Kind.CLIENT)
-            .map(Fact::name)
-            .filter(from -> !CidrRange.isLoopback(from))
+    List<Dependent> connected =
+        connected(context)
+            .filter(it -> isApplication(it) && it.transport() != Transport.LOCAL)
             .toList();
     boolean allRejected =
-        context
-            .promotionAllowedStandbys()
-            .allMatch(standby -> rejectedClients(standby, clientAddresses).equals(clientAddresses));
+        !connected.isEmpty()
+            && context
+                .promotionAllowedStandbys()
+                .allMatch(standby -> connected.stream().allMatch(standby.access()::rejects));
+    return findRejected(context, HbaRules::isApplication)
+        .map(hit -> allRejected ? Hit.clusterWide(hit.name(), hit.value()) : hit);
+  }
+
+  static Stream<Hit> findRejectedConsumers(ReadinessContext context) {
+    return findRejected(context, it -> !isApplication(it));
+  }
+
+  private static Stream<Hit> findRejected(ReadinessContext context, Predicate<Dependent> filter) {
+    List<Dependent> clients = clients(context).filter(filter).toList();
     return context
         .promotionAllowedStandbys()
-        .flatMap(standby -> {
-          List<String> rejectedClients = rejectedClients(standby, clientAddresses);
-          Optional<Node> affectedNode =
-              allRejected ? Optional.empty() : Optional.of(standby.node());
-          return rejectedClients.isEmpty()
-              ? Stream.empty()
-              : Stream.of(new Hit(affectedNode, standby.node().name(), summarize(rejectedClients)));
-        });
+        .flatMap(standby ->
+            summarize(clients.stream().filter(standby.access()::rejects).map(Dependent::describe))
+                .map(text -> Hit.onServer(standby, standby.node().name(), text)));
   }
 
-  private static List<String> rejectedClients(ServerInspection standby, List<String> addresses) {
-    List<Fact> rules = standby.all(Kind.CLIENT_RULE).toList();
-    return addresses.stream()
-        .filter(from -> !rules.isEmpty() && !acceptsAddress(rules, from))
-        .toList();
+  static Stream<Hit> findDoubtfulClients(ReadinessContext context) {
+    List<Dependent> clients = clients(context).toList();
+    ClientAccess primary =
+        context.primary().map(ServerInspection::access).orElse(ClientAccess.UNKNOWN);
+    return context
+        .promotionAllowedStandbys()
+        .flatMap(standby ->
+            summarize(
+                    clients.stream()
+                        .flatMap(client ->
+                            standby
+                                .access()
+                                .doubt(client, primary)
+                                .map(doubt -> client.describe() + " (" + doubt + ")")
+                                .stream()))
+                .map(text -> Hit.onServer(standby, "", text)));
   }
 
-  private static String summarize(List<String> items) {
-    String listedItems = String.join(", ", items.subList(0, Math.min(items.size(), MAX_LISTED)));
-    return items.size() <= MAX_LISTED
-        ? listedItems
-        : listedItems + " and " + (items.size() - MAX_LISTED) + " more";
+  /** Returns the connected clients, and the remembered ones that the primary still admits. */
+  private static Stream<Dependent> clients(ReadinessContext context) {
+    return Stream.concat(
+            connected(context),
+            context.equipment().dependents().stream()
+                .map(TrackedDependent::dependent)
+                .filter(it -> !DependentChecks.isRejectedByPrimary(context, it)))
+        .distinct();
   }
 
-  private static List<String> sourceAddresses(ReadinessContext context, ServerInspection standby) {
+  private static Stream<Dependent> connected(ReadinessContext context) {
+    return SessionSurvey.of(context.cluster(), context.servers(), Instant.EPOCH).stream()
+        .flatMap(survey -> survey.sightings().stream())
+        .map(Sighting::dependent);
+  }
+
+  private static boolean isApplication(Dependent client) {
+    return client.kind() == DependentKind.APPLICATION;
+  }
+
+  /** Joins the first descriptions; empty if there are none. */
+  static Stream<String> summarize(Stream<String> descriptions) {
+    List<String> items = descriptions.distinct().sorted().toList();
+    String listed = String.join(", ", items.subList(0, Math.min(items.size(), MAX_LISTED)));
+    return items.isEmpty()
+        ? Stream.empty()
+        : Stream.of(
+            items.size() <= MAX_LISTED
+                ? listed
+                : listed + " and " + (items.size() - MAX_LISTED) + " more");
+  }
+
+  private static List<Dependent> streamsOf(ReadinessContext context, ServerInspection standby) {
     List<String> receiverNames = standby.all(Kind.RECEIVER).map(Fact::name).toList();
     return context
         .respondingServers()
-        .flatMap(server -> server.all(Kind.SENDER))
-        .filter(sender -> receiverNames.contains(sender.name()) && !sender.more().isEmpty())
-        .map(Fact::more)
-        .distinct()
+        .flatMap(server -> server.access().sessions().stream())
+        .map(ClientSessions::client)
+        .filter(it ->
+            it.kind() == DependentKind.WAL_CONSUMER && receiverNames.contains(it.applicationName()))
         .toList();
-  }
-
-  /** A loopback address says nothing about connections between hosts, so it is accepted. */
-  private static boolean acceptsAddress(List<Fact> rules, String address) {
-    Optional<Fact> first = rules.stream().filter(rule -> mayMatch(rule, address)).findFirst();
-    return CidrRange.isLoopback(address) || first.filter(rule -> !isRejectRule(rule)).isPresent();
-  }
-
-  private static boolean isRejectRule(Fact rule) {
-    return rule.more().isEmpty();
-  }
-
-  /**
-   * Only the server can resolve a host name or {@code samenet}, so such an entry is assumed to
-   * allow access.
-   */
-  private static boolean mayMatch(Fact rule, String address) {
-    if (rule.value().isEmpty()) {
-      return rule.name().equals("all") || !isRejectRule(rule);
-    }
-    return CidrRange.masked(rule.name(), rule.value()).contains(address);
   }
 }

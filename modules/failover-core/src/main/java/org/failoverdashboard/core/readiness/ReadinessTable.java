@@ -35,6 +35,7 @@ public final class ReadinessTable {
               SwitchoverChecks.CHECKS,
               ReplayChecks.CHECKS,
               ClientChecks.CHECKS,
+              DependentChecks.CHECKS,
               RecoveryChecks.CHECKS,
               HostChecks.CHECKS,
               RejoinChecks.CHECKS,
@@ -113,6 +114,7 @@ public final class ReadinessTable {
         || row.id().startsWith(OwnershipChecks.PATRONI_ID)
         || CloudNativePgChecks.CHECKS.contains(row)
         || ClientChecks.CHECKS.contains(row)
+        || DependentChecks.CHECKS.contains(row)
         || row.severity() == WORTH_KNOWING;
   }
 }

@@ -3,6 +3,7 @@ package org.failoverdashboard.core.readiness;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.failoverdashboard.core.dependents.ClientAccess;
 import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.NodePrivilege;
@@ -22,12 +23,13 @@ public record ServerInspection(
     List<NodePrivilege> rights,
     List<Fact> facts,
     LogicalSlotState logicalSlots,
-    @Nullable ServerConfiguration configuration) {
+    @Nullable ServerConfiguration configuration,
+    ClientAccess access) {
 
   /** Creates the result for a server without logical decoding. */
   public ServerInspection(
       Node node, @Nullable Refusal refusal, List<NodePrivilege> privileges, List<Fact> facts) {
-    this(node, refusal, privileges, facts, LogicalSlotState.NONE, null);
+    this(node, refusal, privileges, facts, LogicalSlotState.NONE, null, ClientAccess.UNKNOWN);
   }
 
   /**
@@ -41,7 +43,7 @@ public record ServerInspection(
 
   /** The checks that would draw wrong conclusions if the sessions of other users are hidden. */
   public static final String SESSION_CHECKS =
-      "clients-refused, commits-wait, commits-would-wait, other-name, superuser-session, replay-held-up";
+      "clients-refused, consumer-lost, commits-wait, commits-would-wait, other-name, superuser-session, replay-held-up";
 
   /** Every setting that is asked for; {@link #setting} knows no other. */
   public static final List<String> SETTINGS =
@@ -184,15 +186,6 @@ public record ServerInspection(
     /** Its pg_hba.conf allows no replication from other hosts. */
     STREAMS_TO_NOBODY,
     /**
-     * A pg_hba.conf replication entry, in file order: address, netmask and method (empty for
-     * reject).
-     */
-    REPLICATION_RULE,
-    /** A host from which clients are signed in to a primary. */
-    CLIENT,
-    /** A pg_hba.conf entry for clients, in the form of {@link #REPLICATION_RULE}. */
-    CLIENT_RULE,
-    /**
      * {@code restore_command} or {@code recovery_end_command} of a standby whose failure may shut
      * it down.
      */
@@ -237,7 +230,8 @@ public record ServerInspection(
         rights,
         Stream.concat(facts.stream(), extraFacts.stream()).toList(),
         logicalSlots,
-        configuration);
+        configuration,
+        access);
   }
 
   boolean hasResponded() {

@@ -24,7 +24,8 @@ final class TargetOutages {
               hits.stream().map(ReadinessCheck.Hit::name);
           case "load-balancer-incomplete" ->
               hits.stream().flatMap(hit -> hit.node().stream()).map(Node::name);
-          case "dns-not-updated" -> context.standbys().map(standby -> standby.node().name());
+          case "dns-not-updated", "load-balancer-lost" ->
+              context.standbys().map(standby -> standby.node().name());
           default -> Stream.empty();
         };
     return names.distinct().toList();

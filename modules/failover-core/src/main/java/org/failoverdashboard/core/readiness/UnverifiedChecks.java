@@ -60,6 +60,20 @@ final class UnverifiedChecks {
               "Whether applications reach the primary through {name} is unknown: {value}.",
               "Follow the finding client-address-unverified or pooler-unverified."),
           new ReadinessCheck(
+              "client-access-checks",
+              WORTH_KNOWING,
+              "a standby's pg_hba.conf may or may not admit a client",
+              HbaRules::findDoubtfulClients,
+              "It is not known whether {node} would admit {value}.",
+              "Use the primary's authentication method and an IP address range in that entry, or test a login from that client."),
+          new ReadinessCheck(
+              "load-balancer-checks",
+              WORTH_KNOWING,
+              "a load balancer is absent while the polls of an instance are not shared",
+              DependentChecks::findUnknownLoadBalancers,
+              "It is not known whether {value} still polls, because the leader instance lacks the recent polls of an instance.",
+              "If this lasts, restore each instance's connection to Redis."),
+          new ReadinessCheck(
               "host-checks",
               WORTH_KNOWING,
               "a test on a host could not run",

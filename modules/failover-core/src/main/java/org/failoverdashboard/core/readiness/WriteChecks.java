@@ -52,10 +52,9 @@ final class WriteChecks {
           new ReadinessCheck(
               "clients-refused",
               HOLDS_WRITES_UP,
-              "a standby that may be promoted has no line in its pg_hba.conf for the address of a"
-                  + " client that the primary serves",
+              "the pg_hba.conf of a standby that may be promoted rejects a connected or remembered application",
               HbaRules::findRejectedClients,
-              "{name} would reject clients from {value} after its promotion.",
+              "{name} would reject {value} after its promotion.",
               "Copy the primary's pg_hba.conf entries for them and reload.",
               "SELECT pg_reload_conf()"),
           new ReadinessCheck(

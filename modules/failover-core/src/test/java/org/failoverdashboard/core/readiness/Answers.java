@@ -11,19 +11,24 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.core.api.ClientProblem.Cause;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.Dependent;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.InstallationLayout;
 import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.SettingScope;
+import org.failoverdashboard.core.api.TrackedDependent;
 import org.failoverdashboard.core.archive.ArchiveGap;
 import org.failoverdashboard.core.archive.ArchivePosition;
 import org.failoverdashboard.core.archive.BackfillMethod;
 import org.failoverdashboard.core.archive.WalFileNames;
+import org.failoverdashboard.core.dependents.ClientAccess;
+import org.failoverdashboard.core.dependents.HbaEntry;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.readiness.ServerInspection.Refusal;
@@ -50,6 +55,8 @@ final class Answers {
   private final Map<String, List<Fact>> facts = new LinkedHashMap<>();
   private final Map<String, Refusal> refusals = new LinkedHashMap<>();
   private final Map<String, LogicalSlotState> logicalSlots = new LinkedHashMap<>();
+  private final Map<String, List<ClientAccess.ClientSessions>> sessions = new HashMap<>();
+  private final Map<String, List<HbaEntry>> hbaEntries = new HashMap<>();
   private List<RejoinFailure> rejoinFailures = List.of();
   private boolean preservesLogicalSlots = true;
   private final Set<String> missingPrivileges = new TreeSet<>();
@@ -105,6 +112,35 @@ final class Answers {
 
   Answers logicalSlots(String node, LogicalSlotState state) {
     logicalSlots.put(node, state);
+    return this;
+  }
+
+  Answers connected(Dependent... clients) {
+    Stream.of(clients)
+        .forEach(
+            it -> connected("alpha", new ClientAccess.ClientSessions(it, Duration.ZERO, false)));
+    return this;
+  }
+
+  Answers connected(String node, ClientAccess.ClientSessions client) {
+    sessions.computeIfAbsent(node, _ -> new ArrayList<>()).add(client);
+    return this;
+  }
+
+  Answers hba(String node, String lines) {
+    hbaEntries.put(node, TestClients.hba(lines));
+    return this;
+  }
+
+  Answers remembers(Dependent dependent, TrackedDependent.DependentStatus status) {
+    deploymentFacts =
+        deploymentFacts.withDependents(
+            List.of(
+                new TrackedDependent(
+                    TestClients.sighting(dependent, Instant.EPOCH),
+                    status,
+                    Instant.EPOCH,
+                    Instant.EPOCH)));
     return this;
   }
 
@@ -253,7 +289,11 @@ final class Answers {
             privileges(),
             facts(name),
             logicalSlots.getOrDefault(name, LogicalSlotState.NONE),
-            configuration(name))
+            configuration(name),
+            new ClientAccess(
+                sessions.getOrDefault(name, List.of()),
+                !missingPrivileges.contains("watch"),
+                hbaEntries.get(name)))
         : new ServerInspection(cluster.node(name), refusal, List.of(), List.of());
   }
 

@@ -21,10 +21,12 @@ import org.failoverdashboard.core.api.InstallationLayout;
 import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.TrackedDependent;
 import org.failoverdashboard.core.archive.BackfillMethod;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations.Verification;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.junit.jupiter.api.Test;
@@ -364,18 +366,34 @@ class ReadinessTableTest {
                     .addFact("gamma", Kind.FATAL_COMMAND, "restore_command", "", ""),
             "command-ends-standby"),
         new Case(
-            it ->
-                it.addFact("alpha", Kind.CLIENT, "10.0.1.3", "", "")
-                    .addFact("beta", Kind.CLIENT_RULE, "127.0.0.1", "255.255.255.255", "md5"),
+            it -> it.connected(TestClients.SHOP).hba("beta", "host wiki all all md5"),
             "clients-refused beta"),
         new Case(
+            it -> it.connected(TestClients.BARMAN).hba("beta", "host all all all md5"),
+            "consumer-refused beta"),
+        new Case(
+            it -> it.remembers(TestClients.SHOP, TrackedDependent.DependentStatus.LOCKED_OUT),
+            "application-locked-out"),
+        new Case(
             it ->
-                it.addFact("alpha", Kind.CLIENT, "10.0.1.3", "", "")
-                    .addFact("alpha", Kind.CLIENT, "127.0.0.1", "", "")
-                    .addFact("beta", Kind.CLIENT_RULE, "10.0.0.0", "255.255.255.0", "md5")
-                    .addFact("gamma", Kind.CLIENT_RULE, "10.0.0.0", "255.0.0.0", "md5")
-                    .addFact("alpha", Kind.CLIENT, "10.0.0.7", "", ""),
-            "clients-refused beta"),
+                it.remembers(TestClients.SHOP, TrackedDependent.DependentStatus.IDLE)
+                    .hba("alpha", "host wiki all all md5"),
+            "idle-application-refused"),
+        new Case(
+            it -> it.remembers(TestClients.HAPROXY, TrackedDependent.DependentStatus.LOST),
+            "load-balancer-lost"),
+        new Case(
+            it -> it.remembers(TestClients.BARMAN, TrackedDependent.DependentStatus.LOST),
+            "consumer-lost"),
+        new Case(
+            it ->
+                it.addFact(
+                    "beta",
+                    Kind.SLOT_RETENTION,
+                    "old",
+                    Long.toString(-Policy.DEFAULT.slotLimitBytes()),
+                    ""),
+            "slot-retains-wal beta"),
         new Case(
             it ->
                 it.addFact("alpha", Kind.SLOT, "barman", "", "used")
@@ -458,7 +476,7 @@ class ReadinessTableTest {
         new Case(
             it ->
                 withStandbyAddresses(it, "10.0.1.3")
-                    .addFact("beta", Kind.REPLICATION_RULE, "10.0.0.0", "255.255.255.0", "md5"),
+                    .hba("beta", "host replication all 10.0.0.0 255.255.255.0 md5"),
             "standby-refused beta"),
         new Case(
             it -> it.set("beta", "recovery_target_timeline", "current"), "timeline-fixed beta"),
@@ -644,9 +662,8 @@ class ReadinessTableTest {
 
   /** All call themselves 15/main, and beta names its upstream otherwise than the inventory. */
   private static Answers withStandbyAddresses(Answers it, String gammaAddress) {
-    return it.removeFacts("alpha", Kind.SENDER)
-        .addFact("alpha", Kind.SENDER, "beta", "streaming", "10.0.0.2")
-        .addFact("alpha", Kind.SENDER, "gamma", "streaming", gammaAddress);
+    return it.connected(
+        TestClients.stream("beta", "", "10.0.0.2"), TestClients.stream("gamma", "", gammaAddress));
   }
 
   /** The first line that fits decides; what only the server can tell is taken to fit. */
@@ -667,8 +684,10 @@ class ReadinessTableTest {
       String gammaAddress, String address, String netmask, String method, boolean refused) {
     Answers servers =
         withStandbyAddresses(new Answers(TestCluster.healthy()), gammaAddress)
-            .addFact("beta", Kind.REPLICATION_RULE, address, netmask, method)
-            .addFact("beta", Kind.REPLICATION_RULE, "10.9.0.0", "255.255.0.0", "md5");
+            .hba(
+                "beta",
+                "host replication all %s %s %s; host replication all 10.9.0.0 255.255.0.0 md5"
+                    .formatted(address, netmask, method.isEmpty() ? "reject" : method));
 
     assertThat(servers.readiness().findings())
         .extracting(Finding::check)

@@ -1,20 +1,27 @@
 package org.failoverdashboard.failover.api;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.ClientProblem;
+import org.failoverdashboard.core.api.Dependent;
+import org.failoverdashboard.core.api.TrackedDependent;
+import org.failoverdashboard.core.dependents.PollSurvey;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.jspecify.annotations.Nullable;
 
 /** Compares the nodes that load balancers ask about with the inventory. */
 public final class LoadBalancerPolls {
@@ -28,6 +35,12 @@ public final class LoadBalancerPolls {
   private static final int MAX_SERIES = 1_000;
 
   private static final int MAX_UNKNOWN_NODES = 5;
+
+  /** A reload or a short stall must not make a load balancer count as lost. */
+  private static final long MIN_LOSS_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /** Repeated requests about one node may come from a script that waits for it. */
+  private static final Duration SINGLE_NODE_PROBATION = Duration.ofMinutes(10);
 
   /** A question of whether a node is the primary. The cluster or the node may have been deleted. */
   public record Poll(String cluster, String node, String client) {}
@@ -61,6 +74,7 @@ public final class LoadBalancerPolls {
   private final Map<String, Map<Poll, Series>> clusters = new ConcurrentHashMap<>();
   private final Set<Poll> unshared = ConcurrentHashMap.newKeySet();
   private volatile boolean complete = true;
+  private volatile @Nullable Long completeSinceNanos;
   private final Time time;
 
   public LoadBalancerPolls(Time time) {
@@ -96,6 +110,42 @@ public final class LoadBalancerPolls {
   /** Sets whether the polls of all instances arrive. Only then is a node reported as missing. */
   public void setComplete(boolean complete) {
     this.complete = complete;
+    completeSinceNanos =
+        complete ? Objects.requireNonNullElse(completeSinceNanos, time.nanoTime()) : null;
+  }
+
+  /** Returns the clients that poll the cluster regularly. */
+  public PollSurvey survey(Cluster cluster) {
+    long now = time.nanoTime();
+    Map<String, List<Series>> clients = new TreeMap<>();
+    seriesOf(cluster.name())
+        .forEach((poll, series) -> {
+          if (now - series.lastNanos() < series.timeoutNanos()) {
+            clients.computeIfAbsent(poll.client(), _ -> new ArrayList<>()).add(series);
+          }
+        });
+    Long sinceNanos = completeSinceNanos;
+    return new PollSurvey(
+        time.now(),
+        clients.entrySet().stream()
+            .filter(it -> it.getValue().stream().anyMatch(series -> series.isRegular(now)))
+            .map(it -> sighting(cluster, it.getKey(), it.getValue()))
+            .toList(),
+        sinceNanos == null ? Duration.ZERO : Duration.ofNanos(now - sinceNanos));
+  }
+
+  private TrackedDependent.Sighting sighting(Cluster cluster, String client, List<Series> polls) {
+    Series latest = Collections.max(polls, Comparator.comparingLong(Series::lastNanos));
+    Instant at = time.now().minusNanos(time.nanoTime() - latest.lastNanos());
+    // After an interruption, a series needs its own timeout to become regular again.
+    return new TrackedDependent.Sighting(
+        Dependent.loadBalancer(client),
+        "",
+        cluster.term(),
+        at,
+        at,
+        polls.size() > 1 ? Duration.ZERO : SINGLE_NODE_PROBATION,
+        Duration.ofNanos(MIN_LOSS_TIMEOUT_NANOS + latest.timeoutNanos()));
   }
 
   /** Returns a client for each polled cluster that is not among these, by cluster name. */

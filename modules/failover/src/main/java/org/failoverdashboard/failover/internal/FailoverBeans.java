@@ -37,6 +37,7 @@ import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.internal.archive.ArchiveGapStore;
 import org.failoverdashboard.failover.internal.clients.ClientRouter;
+import org.failoverdashboard.failover.internal.clients.DependentStore;
 import org.failoverdashboard.failover.internal.hooks.ConfiguredHooks;
 import org.failoverdashboard.failover.internal.hosts.HostMonitor;
 import org.failoverdashboard.failover.internal.hosts.HostScript;
@@ -241,6 +242,7 @@ final class FailoverBeans {
       OwnershipMarkerWriter markers,
       ArchiveGapStore archiveGaps,
       Provider<SafeguardStore> safeguards,
+      DependentStore dependents,
       LoadBalancerPolls polls,
       Provider<ClientRouter> clients,
       Provider<ReplicationSlotReconciler> slots,
@@ -265,6 +267,7 @@ final class FailoverBeans {
             threads,
             time);
     snapshots.useReadiness(readiness::cached);
+    readiness.includeDependents(dependents::of);
     readiness.includeArchiveGaps(archiveGaps::gaps);
     readiness.includeNodeViews(
         cluster -> views.cluster(cluster.name()).map(ClusterView::nodes).orElse(List.of()));

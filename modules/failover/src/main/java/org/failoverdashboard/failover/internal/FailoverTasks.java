@@ -10,10 +10,13 @@ import org.failoverdashboard.common.tasks.PeriodicTask;
 import org.failoverdashboard.common.tasks.PeriodicTask.Action;
 import org.failoverdashboard.common.tasks.PeriodicTask.Step;
 import org.failoverdashboard.common.tasks.PeriodicTask.Trigger;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.rejoin.RejoinCoordinator;
 import org.failoverdashboard.failover.internal.archive.ArchiveGapStore;
 import org.failoverdashboard.failover.internal.archive.ArchiveMonitor;
+import org.failoverdashboard.failover.internal.clients.DependentStore;
+import org.failoverdashboard.failover.internal.clients.DependentTracker;
 import org.failoverdashboard.failover.internal.hooks.ConfiguredHooks;
 import org.failoverdashboard.failover.internal.hosts.HostAccessStore;
 import org.failoverdashboard.failover.internal.instances.JdbcVoteStore;
@@ -66,6 +69,19 @@ record FailoverTasks(
             task("expire-lost-rows", Duration.ofMinutes(10), lostTransactions::expireRows)));
   }
 
+  @Produces
+  PeriodicTask dependents(DependentTracker tracker, DependentStore store, Leadership leadership) {
+    return task(
+            "track-dependents",
+            Duration.ofSeconds(1),
+            () -> {
+              if (leadership.leading()) {
+                tracker.track();
+              }
+            })
+        .when(() -> isInventoryCurrent() && store.isLoaded());
+  }
+
   /** The workflows precede the dispatch, so that their operations start in the same run. */
   @Produces
   PeriodicTask reconciliation(
@@ -79,6 +95,7 @@ record FailoverTasks(
       ArchiveGapStore archiveGaps,
       ArchiveMonitor archives,
       SafeguardStore safeguards,
+      DependentStore dependents,
       RejoinCoordinator rejoins,
       JobExecutor jobs,
       DrillSwitchback drills,
@@ -101,6 +118,7 @@ record FailoverTasks(
             new Step("switch-back-after-drills", () -> drills.submitDue(logicalSlots.preparing())),
             new Step("check-hooks", () -> hooks.refresh(readiness)),
             new Step("record-safeguards", safeguards::reconcile),
+            new Step("read-dependents", dependents::refresh),
             new Step("expire-approvals", approvals::expire),
             new Step("read-ownership", ownership::read));
     return withControlDatabase(

@@ -52,6 +52,22 @@ class LoadBalancerPollsTest {
   }
 
   @Test
+  void surveyListsRegularClientsAndWhetherAllPollsArrive() {
+    polls.setComplete(true);
+    missingPollsAfter(5, "Xa", "Xb", "Ya");
+    missingPollsAfter(1, "Za", "Zb");
+    assertThat(polls.survey(cluster).sightings())
+        .map(it -> it.dependent().address() + " " + it.probation().toMinutes())
+        .containsExactly("X 0", "Y 10");
+    assertThat(polls.survey(cluster).completeFor()).hasSeconds(6);
+
+    polls.setComplete(false);
+    missingPollsAfter(5);
+    assertThat(polls.survey(cluster).sightings()).isEmpty();
+    assertThat(polls.survey(cluster).completeFor()).isZero();
+  }
+
+  @Test
   void reportsMissingPollsPerLoadBalancer() {
     assertThat(missingPollsAfter(5, "Xa", "Xb", "Ya", "Yb", "Yc")).containsExactly("Xc");
   }

@@ -24,6 +24,7 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.ClientProblem;
+import org.failoverdashboard.core.api.ClusterDependents;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.ManagerStatus;
@@ -41,6 +42,7 @@ import org.failoverdashboard.core.readiness.RecoveryChecks;
 import org.failoverdashboard.core.readiness.ReplayChecks;
 import org.failoverdashboard.core.readiness.Safeguard;
 import org.failoverdashboard.core.readiness.ServerInspection;
+import org.failoverdashboard.core.readiness.SessionSurvey;
 import org.failoverdashboard.core.readiness.SettingComparator;
 import org.failoverdashboard.core.readiness.StandbyRetentionRules;
 import org.failoverdashboard.core.slots.LogicalSlotState;
@@ -80,6 +82,9 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   /** The maximum age of a result used to validate an operation. */
   private static final Duration FRESH_RESULT_AGE = Duration.ofSeconds(3);
+
+  /** The interval of the checks while a dependent is expected to reconnect. */
+  private static final Duration RECONNECT_INTERVAL = Duration.ofSeconds(10);
 
   /** The maximum age of ownership information when servers are changed. */
   static final Duration MAX_RESULT_AGE = Duration.ofMinutes(1);
@@ -128,6 +133,11 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   /** The replay backlogs that the last check of each cluster included. */
   private final Map<ClusterId, List<ReplayBacklog>> checkedBacklogs = new ConcurrentHashMap<>();
+
+  private volatile Function<ClusterId, ClusterDependents> dependents = _ -> ClusterDependents.NONE;
+
+  /** The dependents that the last check of each cluster included. */
+  private final Map<ClusterId, ClusterDependents> checkedDependents = new ConcurrentHashMap<>();
 
   private final HostMonitor hosts;
   private final ServerInspector inspector;
@@ -233,6 +243,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     checkedProblems.keySet().retainAll(known.keySet());
     checkedSafeguards.keySet().retainAll(known.keySet());
     checkedGaps.keySet().retainAll(known.keySet());
+    checkedDependents.keySet().retainAll(known.keySet());
     checkedBacklogs.keySet().retainAll(known.keySet());
     checkedHosts.keySet().retainAll(known.keySet());
     hosts.startDue(clusters.stream().map(ClusterObserved::observations).toList());
@@ -258,6 +269,9 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         && isFullyProbed(observed)
         && !isFailoverImminent(observed)
         && (isOutdated(observed)
+            || (leadership.leading()
+                && dependents.apply(clusterId(observed)).awaitsAny()
+                && latestResultWithin(RECONNECT_INTERVAL, observed).isEmpty())
             || (hasUnconfirmedBlocker(observed)
                 && latestResultWithin(FRESH_RESULT_AGE, observed).isEmpty()));
   }
@@ -286,6 +300,10 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         || !archiveGaps.apply(clusterId(observed)).equals(checkedGaps.get(clusterId(observed)))
         || !safeguards.apply(clusterId(observed)).equals(checkedSafeguards.get(clusterId(observed)))
         || !hosts.facts(observed.observations()).equals(checkedHosts.get(clusterId(observed)))
+        || !dependents
+            .apply(clusterId(observed))
+            .hasSameFindings(
+                checkedDependents.getOrDefault(clusterId(observed), ClusterDependents.NONE))
         || !before.cluster().equals(observed.observations().cluster())
         || ReplayBacklog.haveChanged(
             nodeViews.apply(before.cluster()),
@@ -395,6 +413,18 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         .flatMap(it -> Optional.ofNullable(it.node()).flatMap(cluster::node).stream())
         .flatMap(node -> backlogs.stream().filter(it -> it.node().equals(node.id())))
         .toList();
+  }
+
+  /** Sets the source of each cluster's dependents, which must not block. */
+  public void includeDependents(Function<ClusterId, ClusterDependents> source) {
+    dependents = source;
+  }
+
+  /** Returns the sessions at the last check, if that reached the primary. */
+  public Optional<SessionSurvey> sessions(ClusterId cluster) {
+    return Optional.ofNullable(known.get(cluster))
+        .flatMap(
+            it -> SessionSurvey.of(it.cluster(), it.acts().servers(), it.readiness().askedAt()));
   }
 
   /** Sets the source of archive gaps, which must not block. */
@@ -566,6 +596,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     checkedProblems.put(cluster.id(), problems);
     List<ArchiveGap> gaps = archiveGaps.apply(cluster.id());
     checkedGaps.put(cluster.id(), gaps);
+    ClusterDependents remembered = dependents.apply(cluster.id());
+    checkedDependents.put(cluster.id(), remembered);
     Set<Safeguard> expected = safeguards.apply(cluster.id());
     checkedSafeguards.put(cluster.id(), expected);
     HostFacts hostFacts = hosts.facts(observed.observations());
@@ -582,6 +614,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
                 .withClientProblems(problems)
                 .withHosts(hostFacts)
                 .withArchiveGaps(gaps)
+                .withDependents(remembered.entries())
                 .withReplayBacklogs(backlogs)
                 .withSafeguards(expected),
             ownership,

@@ -14,6 +14,7 @@ import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.archive.ArchiverState;
+import org.failoverdashboard.core.dependents.ClientAccess;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.readiness.ServerConfiguration;
 import org.failoverdashboard.core.readiness.ServerInspection;
@@ -46,8 +47,6 @@ final class ReadinessQueries {
   private static final Map<Kind, String> OPTIONAL_KINDS =
       new EnumMap<>(
           Map.of(
-              Kind.CLIENT,
-              "clients-refused",
               Kind.LOCALES,
               "other-locales",
               Kind.ARCHIVE_FAILURE,
@@ -55,8 +54,8 @@ final class ReadinessQueries {
               Kind.PGPOOL,
               "pgpool"));
 
-  private static final String HBA_CHECKS =
-      "hba-invalid, clients-refused, standby-refused, not-followed, not-followed-synchronous";
+  static final String HBA_CHECKS =
+      "hba-invalid, clients-refused, application-locked-out, consumer-refused, standby-refused, not-followed, not-followed-synchronous";
   private static final String SETTING_CHECKS = "settings-differ, less-kept-after";
   private static final String FILE_CHECKS =
       "settings-unreadable, alter-system-fails, wal-retention-low";
@@ -184,15 +183,6 @@ final class ReadinessQueries {
         select slot_name::text, pg_wal_lsn_diff(restart_lsn, '0/0')::bigint::text,
           extract(epoch from now() - (to_jsonb(s) ->> 'inactive_since')::timestamptz)::bigint::text
         from pg_replication_slots s where slot_type = 'physical' and restart_lsn is not null
-        """);
-    QUERIES_BY_KIND.put(
-        Kind.CLIENT,
-        """
-        select distinct host(client_addr), '', '' from pg_stat_activity
-          left join pg_stat_ssl using (pid) left join pg_stat_gssapi using (pid)
-        where backend_type = 'client backend' and client_addr is not null
-          and client_addr is distinct from inet_server_addr() and not pg_is_in_recovery()
-          and application_name !~ '^failover-dashboard$|slotsync worker$'
         """);
     // The status is that of the last command: "|| false" or a pipe hides the one of ssh.
     QUERIES_BY_KIND.put(
@@ -346,16 +336,6 @@ final class ReadinessQueries {
         where type like 'host%' and 'replication' = any (database) and auth_method <> 'reject'
           and address !~ '^(127[.]|::1$|localhost$|samehost$)')
       union all
-      select 'REPLICATION_RULE', address, netmask, nullif(auth_method, 'reject')
-      from pg_hba_file_rules where type like 'host%' and 'replication' = any (database)
-        and (auth_method <> 'reject' or (type = 'host' and 'all' = any (user_name)))
-      union all
-      select 'CLIENT_RULE', address, netmask, nullif(auth_method, 'reject')
-      from pg_hba_file_rules where type like 'host%' and database <> '{replication}'
-        and user_name <> array[session_user::text]
-        and (auth_method <> 'reject'
-          or (type = 'host' and 'all' = any (user_name) and 'all' = any (database)))
-      union all
       select 'HBA_ERROR', error, '', '' from ({errors}) errors
       """
           .replace("{errors}", FileSettingsSql.HBA_ERRORS_SQL);
@@ -421,6 +401,7 @@ final class ReadinessQueries {
       collectOptional(connection, HBA_CHECKS, ACCESS_RULES_SQL, facts);
     }
     checkRecoveryPrograms(connection, facts);
+    ClientAccess access = ClientAccessQueries.read(connection, privileges, facts);
     ServerConfiguration configuration = null;
     try {
       configuration = ConfigurationQuery.read(connection, privileges, facts);
@@ -440,7 +421,8 @@ final class ReadinessQueries {
         privileges,
         facts,
         logicalDecoding ? LogicalSlotSql.read(connection) : LogicalSlotState.NONE,
-        configuration);
+        configuration,
+        access);
   }
 
   /** Takes one round trip, unless a query fails. */
@@ -499,8 +481,8 @@ final class ReadinessQueries {
    * Explains why the checks that need this query could not run. Rethrows the loss of the
    * connection.
    */
-  private static Fact unverified(
-      Connection connection, String checks, String sql, SQLException failure) throws SQLException {
+  static Fact unverified(Connection connection, String checks, String sql, SQLException failure)
+      throws SQLException {
     if (AlterSystemCheck.isInterrupted(failure)) {
       throw failure;
     }

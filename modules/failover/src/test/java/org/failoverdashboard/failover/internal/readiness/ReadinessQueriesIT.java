@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.core.dependents.HbaEntry;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
@@ -266,6 +268,22 @@ final class ReadinessQueriesIT {
   }
 
   @Test
+  void expandsGroupsAndRegularExpressionsInHbaEntries() throws Exception {
+    Path hbaFile = primary.server().dataDirectory().resolve("pg_hba.conf");
+    String before = Files.readString(hbaFile);
+    Files.writeString(
+        hbaFile, before + "host /^template1$ +pg_read_all_stats,/^pg_signal_b all md5\n");
+    HbaEntry entry =
+        Objects.requireNonNull(inspect(primary, "actor", "a").access().entries()).getLast();
+    Files.writeString(hbaFile, before);
+
+    assertThat(entry.databases()).contains("template1").doesNotContain("template0");
+    assertThat(entry.users())
+        .contains("pg_monitor", "actor", "pg_signal_backend")
+        .doesNotContain("postgres");
+  }
+
+  @Test
   void reportsReplicationHbaEntries() throws Exception {
     assertThat(facts(inspect(standby, "actor", "a"), Kind.STREAMS_TO_NOBODY)).hasSize(1);
 
@@ -274,14 +292,15 @@ final class ReadinessQueriesIT {
     Files.writeString(hbaFile, line, StandardOpenOption.APPEND);
     ServerInspection inspection = inspect(standby, "actor", "a");
     assertThat(facts(inspection, Kind.STREAMS_TO_NOBODY)).isEmpty();
-    assertThat(facts(inspection, Kind.REPLICATION_RULE))
-        .as("to one foreign address only")
-        .endsWith(new Fact(Kind.REPLICATION_RULE, "10.0.0.7", "255.255.255.255", "scram-sha-256"));
-    assertThat(facts(inspection, Kind.CLIENT_RULE))
-        .as("to clients of this host only")
-        .isNotEmpty()
-        .extracting(Fact::name)
-        .doesNotContain("10.0.0.7");
+    assertThat(inspection.access().entries())
+        .endsWith(
+            new HbaEntry(
+                "hostssl",
+                List.of("replication"),
+                List.of("all"),
+                "10.0.0.7",
+                "255.255.255.255",
+                "scram-sha-256"));
     assertThat(facts(inspect(primary, "actor", "a"), Kind.SENDER))
         .extracting(Fact::more)
         .containsExactly("127.0.0.1");
