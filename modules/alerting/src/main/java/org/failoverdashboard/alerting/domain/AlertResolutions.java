@@ -35,6 +35,11 @@ public final class AlertResolutions {
       case "certificate-ends" -> "No certificate is known to expire within 30 days";
       case "command-failed" -> "No fence command or hook is failing";
       case "clients-misrouted" -> "No route is known to miss the primary";
+      case "application-locked-out" ->
+          "pg_hba.conf admits the application, or it is no longer tracked";
+      case "load-balancer-lost" -> "The load balancer polls again, or is no longer tracked";
+      case "consumer-lost" -> "The consumer streams again, or is no longer tracked";
+      case "slot-retains-wal" -> "The slot is in use, dropped or within the limit";
       case "setup-broken" -> "No host or load balancer check is failing";
       case "archiving-fails" -> "No archiver is known to fail";
       case "archiving-stopped" -> "WAL archiving is configured again, or its end was accepted";

@@ -59,6 +59,7 @@ public final class AlertRules {
               DataLossAlerts.RULES,
               PrimaryAlerts.RULES,
               RoutingAlerts.RULES,
+              DependentAlerts.RULES,
               StandbyAlerts.RULES,
               SlotAlerts.RULES,
               RegionAlerts.RULES,
@@ -114,6 +115,9 @@ public final class AlertRules {
       case ArchiveAlerts.ARCHIVING_FAILS -> ArchiveAlerts.isArchiverKnown(cluster);
       case CERTIFICATE_EXPIRING,
           RoutingAlerts.CLIENTS_MISROUTED,
+          DependentAlerts.LOCKED_OUT,
+          DependentAlerts.LOAD_BALANCER_LOST,
+          DependentAlerts.CONSUMER_LOST,
           ArchiveAlerts.ARCHIVE_GAP,
           COMMAND_FAILED,
           StandbyAlerts.REJOIN_FAILED,
@@ -137,6 +141,7 @@ public final class AlertRules {
               .allMatch(ClusterAlertFacts::isStreaming);
       case SlotAlerts.WAL_AT_RISK, SlotAlerts.WAL_LOST ->
           SlotAlerts.isRetentionKnown(alert, cluster);
+      case SlotAlerts.RETAINS_WAL -> SlotAlerts.isHolderInspected(alert, cluster);
       case SlotAlerts.CONSUMERS_BLOCKED -> SlotAlerts.isPrimaryChecked(cluster);
       default -> true;
     };

@@ -17,10 +17,14 @@ import org.failoverdashboard.core.api.WalRemovalForecast.WalRetentionState;
 final class SlotAlerts {
   static final String WAL_AT_RISK = "wal-at-risk";
   static final String WAL_LOST = "wal-lost";
+  static final String RETAINS_WAL = "slot-retains-wal";
   static final String CONSUMERS_BLOCKED = "logical-consumers-blocked";
 
   /** Spans two readiness checks, because one may run while a standby reconnects. */
   private static final Duration SLOT_ALERT_DELAY = Duration.ofSeconds(40);
+
+  /** Two rounds drop the slot of a node, and one readiness check notices that. */
+  private static final Duration DROP_DELAY = Duration.ofSeconds(100);
 
   static final List<AlertRule> RULES =
       List.of(
@@ -40,6 +44,14 @@ final class SlotAlerts {
               "the standby streams or is removed from the cluster",
               "Start the standby. If it cannot catch up from the primary or a WAL archive, rebuild it.",
               facts -> matchClusters(facts, WalRetentionState.LOST)),
+          new AlertRule(
+              RETAINS_WAL,
+              WARNING,
+              DROP_DELAY,
+              "an inactive physical slot retains more than slot_limit_bytes, and Failover Dashboard does not drop it",
+              "the slot is used or dropped",
+              "The slot can fill the disk. Start its consumer, or drop the slot with the SQL on the Readiness page.",
+              AlertConditions.matchFindings(RETAINS_WAL)),
           new AlertRule(
               CONSUMERS_BLOCKED,
               WARNING,
@@ -91,5 +103,14 @@ final class SlotAlerts {
         && readiness.retention().stream()
             .filter(it -> alert.summary().startsWith(it.node() + " "))
             .allMatch(it -> it.streaming() || it.neededFrom() != null || it.loss() != null);
+  }
+
+  static boolean isHolderInspected(Alert alert, ClusterAlertFacts cluster) {
+    Readiness readiness = cluster.readiness();
+    return readiness != null
+        && readiness.unverified().stream()
+            .noneMatch(it ->
+                it.check().equals("server-checks")
+                    && alert.summary().contains(" on " + it.node() + " "));
   }
 }

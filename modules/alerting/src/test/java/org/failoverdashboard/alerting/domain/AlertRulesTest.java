@@ -273,6 +273,22 @@ class AlertRulesTest {
                 withFindings(finding("archive-gap-permanent", Severity.WORTH_KNOWING, "orders-1"))),
             Map.of("orders/archive-gap", "It is archive-gap-permanent.")),
         new Case(
+            "an application is locked out",
+            facts(withFindings(finding("application-locked-out", Severity.WORTH_KNOWING, null))),
+            Map.of("orders/application-locked-out", "It is application-locked-out.")),
+        new Case(
+            "a load balancer has stopped polling",
+            facts(withFindings(finding("load-balancer-lost", Severity.WORTH_KNOWING, null))),
+            Map.of("orders/load-balancer-lost", "It is load-balancer-lost.")),
+        new Case(
+            "a consumer has stopped streaming",
+            facts(withFindings(finding("consumer-lost", Severity.WORTH_KNOWING, null))),
+            Map.of("orders/consumer-lost", "It is consumer-lost.")),
+        new Case(
+            "a foreign slot exceeds the limit",
+            facts(withFindings(finding("slot-retains-wal", Severity.WORTH_KNOWING, null))),
+            Map.of("orders/slot-retains-wal", "It is slot-retains-wal.")),
+        new Case(
             "archiving has stopped",
             facts(withFindings(finding("archiving-stopped", Severity.WORTH_KNOWING, null))),
             Map.of("orders/archiving-stopped", "It is archiving-stopped.")),

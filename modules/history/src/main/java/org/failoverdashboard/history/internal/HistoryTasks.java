@@ -19,6 +19,7 @@ import org.failoverdashboard.history.domain.events.StateChangeFilter;
 import org.failoverdashboard.history.internal.charts.ReplicaRoutingDataSource;
 import org.failoverdashboard.history.internal.events.EventRecorder;
 import org.failoverdashboard.history.internal.events.JdbcEventStore;
+import org.failoverdashboard.history.internal.incidents.DependentReporter;
 import org.failoverdashboard.history.internal.incidents.ProtectionTracker;
 import org.failoverdashboard.history.internal.playback.ClusterViewRecorder;
 import org.failoverdashboard.history.internal.retention.EventRetention;
@@ -45,6 +46,7 @@ class HistoryTasks {
   @Inject private ReplicaRoutingDataSource replica;
   @Inject private ControlDatabase database;
   @Inject private ProtectionTracker protection;
+  @Inject private DependentReporter dependents;
   @Inject private InstanceRegistry instances;
   @Inject private Event<DomainEvent> events;
   @Inject private Time time;
@@ -83,6 +85,7 @@ class HistoryTasks {
 
   private void checkProtection() throws SQLException {
     if (instances.all().stream().anyMatch(instance -> instance.here() && instance.leads())) {
+      dependents.report(Actor.observer(monitoring.instanceName()), events::fire);
       protection.check(Actor.observer(monitoring.instanceName()), events::fire);
     }
   }
