@@ -62,13 +62,20 @@ export function loss({ new_primary: promoted, rpo_bytes: missing, loss_excluded:
   return missing === 0 ? "None." : "Not recorded.";
 }
 
-export function nextAction(incident, now) {
+/** Returns the latest report on who has returned. The events are sorted newest first. */
+export const dependentReport = (events) => events.find(({ type }) => type === "cluster.dependents_checked");
+
+export function nextAction(incident, now, dependents = []) {
   const delay = actsIn(incident, now);
   if (running(incident) && delay !== null) return `None. The failover starts in ${duration(delay)}, unless the primary returns.`;
   if (waits(incident, now)) return `An operator must act: ${ended(incident.phases.at(-1).reason)}`;
   const replay = replayProgress(incident, now);
   if (replay) return `None. The promotion waits for replay: ${replay}.`;
   if (running(incident)) return "None yet. Failover Dashboard is handling the incident.";
+  const outcomes = new Set(dependents.map(({ outcome }) => outcome));
+  if (outcomes.has("LOCKED_OUT")) return `Add the locked-out application to pg_hba.conf on ${incident.new_primary}, and reload.`;
   if (incident.loss_unreviewed) return "Check what was lost, and record the review below.";
+  if (outcomes.has("NOT_RETURNED")) return "Check the dependents that have not returned. A finished batch job needs no action.";
+  if (outcomes.has("WAITING") && !incident.awaiting_protection) return "Check that the remaining dependents return.";
   return incident.awaiting_protection ? "Check that the cluster becomes protected again; see its current status below." : "None.";
 }

@@ -13,6 +13,8 @@ const URGENT = {
   "protection-lost": "Protection lost",
   "primary-unrouted": "Clients cannot write",
   "client-address-misrouted": "Clients misrouted",
+  "application-locked-out": "Application locked out",
+  "load-balancer-lost": "Load balancer lost",
   "rejoin-failed": "Rejoin failed",
   "standby-diverged": "Standby diverged",
   "wal-gone": "Standby lacks WAL",
@@ -30,6 +32,10 @@ const URGENT = {
 };
 /** Findings that also need an operator, but can wait until the cluster is protected again. */
 const IMPORTANT = {
+  "consumer-lost": "Consumer lost",
+  "clients-refused": "Standby rejects clients",
+  "idle-application-refused": "Primary rejects clients",
+  "slot-retains-wal": "Slot retains WAL",
   "archiving-stopped": "Archiving stopped",
   "settings-differ": "Settings differ",
   "less-kept-after": "Settings differ",
@@ -49,6 +55,7 @@ const DIALOGS = {
 };
 /** Findings that are fixed in the inventory. */
 const INVENTORY = new Set(["automatic-failover-off", "loss-not-allowed", "silence-waits", "fastest-profile", "patroni-undeclared", "patroni-silent", "cloudnativepg-undeclared", "patroni-denied", "other-nodes", "too-few-nodes", "wal-not-retained"]);
+const ABOUT_DEPENDENTS = new Set(["application-locked-out", "load-balancer-lost", "consumer-lost", "idle-application-refused"]);
 export const SHOW_CHECKS = { tab: "readiness", word: "Show the checks" };
 const SHOW_REPLICATION = { tab: "replication", word: "Show replication" };
 /** Dismissing repairs nothing, so it must not look like the recommendation. */
@@ -61,6 +68,7 @@ export function fixFor({ check, node }) {
   if (Object.hasOwn(DIALOGS, check)) return { does: DIALOGS[check][0], node, word: DIALOGS[check][1](node) };
   if (check === "archive-gap" || check === "archive-gap-permanent") return DISMISS_GAP;
   if (check === "archiving-stopped") return { does: "accept-no-archiving", word: "Accept the change …", secondary: true };
+  if (ABOUT_DEPENDENTS.has(check)) return { tab: "clients", word: "Show the dependents" };
   if (check === "no-standby") return { inventory: "/standby", word: "Add a standby" };
   if (check === "password-refused") return { inventory: `/nodes/${encodeURIComponent(node)}`, word: `Update the password of ${node} …` };
   return INVENTORY.has(check) ? { inventory: "", word: "Change it in the inventory …" } : null;

@@ -89,6 +89,7 @@ export const diagnosisLook = (kind) => look(DIAGNOSIS, kind);
 export const PAUSED = { word: "Paused", icon: "pause", tone: "warning" };
 export const NETWORK_DEGRADED = { word: "Network degraded", icon: "warning", tone: "warning" };
 const LATE = { word: "Standbys lagging", icon: "lagging", tone: "warning" };
+const LOCKED_OUT = { word: "Clients locked out", icon: "warning", tone: "failed" };
 const MISROUTED = { word: "Clients misrouted", icon: "warning", tone: "failed" };
 const NOT_READY = { word: "Cannot fail over", icon: "warning", tone: "warning" };
 
@@ -96,6 +97,7 @@ const NOT_READY = { word: "Cannot fail over", icon: "warning", tone: "warning" }
 export function clusterLook({ diagnosis, degradation, paused, readiness, primary, nodes = [] }) {
   const seen = diagnosisLook(diagnosis.kind);
   if (seen.tone !== "failed" && readiness?.clients_misrouted) return MISROUTED;
+  if (seen.tone !== "failed" && readiness?.clients_locked_out) return LOCKED_OUT;
   if (seen.tone === "good" && degradation) return NETWORK_DEGRADED;
   if (seen.tone !== "good" || diagnosis.kind === "FOLLOWING") return seen;
   if (paused) return PAUSED;

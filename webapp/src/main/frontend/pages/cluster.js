@@ -14,6 +14,7 @@ import { startAlerts } from "../parts/alerts.js";
 import { Appointments } from "../parts/appointments.js";
 import { banners, elsewhere, incidentLine } from "../parts/banners.js";
 import { clients, hasRoutes } from "../parts/clients.js";
+import { watchDependents } from "../parts/dependents.js";
 import { clusterActions, nodeActions, startDialogs } from "../parts/cluster-actions.js";
 import { coverage } from "../parts/coverage.js";
 import { feed } from "../parts/feed.js";
@@ -84,8 +85,11 @@ const TABS = {
     };
   },
 
-  clients: () => ({ definition }) => {
-    place("no-client-paths").hidden = !definition || hasRoutes(definition);
+  clients() {
+    if (!past) watchDependents(name, place("dependents"));
+    return ({ definition }) => {
+      place("no-client-paths").hidden = !definition || hasRoutes(definition);
+    };
   },
 
   history() {

@@ -5,7 +5,7 @@ import { h, place, show } from "../lib/dom.js";
 import { duration, millis, moment, time } from "../lib/format.js";
 import { Gone } from "../lib/gone.js";
 import { badge } from "../lib/icons.js";
-import { cause, loss, nextAction, outage, replayWait } from "../lib/incident-summary.js";
+import { cause, dependentReport, loss, nextAction, outage, replayWait } from "../lib/incident-summary.js";
 import { headline, isOpen, kindLabel, rpo, running } from "../lib/incidents.js";
 import { ask, clusterPath, incidentPath, subject } from "../lib/links.js";
 import { clusterLook, incidentLooks } from "../lib/words.js";
@@ -13,6 +13,7 @@ import { acts, banners, choices, elsewhere, hands } from "../parts/banners.js";
 import { commands } from "../parts/commands.js";
 import { decisions } from "../parts/decisions.js";
 import { latestDegradation, subjectLinks } from "../parts/degradation.js";
+import { showReturns } from "../parts/dependents.js";
 import { feed } from "../parts/feed.js";
 import { gantt } from "../parts/gantt.js";
 import { lossReview } from "../parts/loss-review.js";
@@ -60,6 +61,7 @@ function draw(state, now) {
   const events = past.merged(state.events);
   const own = events.filter((event) => event.incident === id);
   show(place("summary"), summary(incident, own, lostTransactions(incident, events, soon), now));
+  showReturns(incident.cluster, dependentReport(own), now);
   commands(own, now);
   show(place("decisions"), decisions(own, now, past.missing));
   feed(place("events"), events.filter((event) => event.incident === id || near(event, incident)), now, true);
@@ -87,12 +89,14 @@ function drawDegradation(incident, state, lasting, now) {
 function summary(incident, events, reports, now) {
   const { merged } = incident;
   if (merged) return [line("Evidence only", `This record is not counted, because ${merged.reason}. `, merged.into && h("a", { href: incidentPath(merged.into) }, "Open that incident"))];
+  const dependents = dependentReport(events);
   return [
     line("Cause", cause(incident, events)),
     line("Client outage", outage(incident, now)),
+    ...(dependents ? [line("Dependents", `${dependents.reason}.`)] : []),
     ...(incident.replay_wait ? [line("Wait for replay", replayWait(incident.replay_wait))] : []),
     line("Lost transactions", loss(incident, reports)),
-    line("Next action", h("b", null, nextAction(incident, now))),
+    line("Next action", h("b", null, nextAction(incident, now, dependents?.payload.dependents))),
   ];
 }
 

@@ -49,3 +49,12 @@ test("the next action follows the state", () => {
   assert.match(nextAction({ ...FAILOVER, loss_unreviewed: true, awaiting_protection: true }, 0), /review/);
   assert.equal(nextAction({ ...FAILOVER, state: "BLOCKED", ended_at: null, phases: [phase("BLOCKED", 0, "it is paused")] }, 0), "An operator must act: it is paused.");
 });
+
+test("the next action is not None while a dependent is missing", () => {
+  const incident = { state: "RESOLVED", ended_at: "2027-01-02T08:30:00Z", new_primary: "b", phases: [] };
+  const after = (...outcomes) => nextAction(incident, 0, outcomes.map((outcome) => ({ outcome })));
+  assert.match(after("NOT_RETURNED", "LOCKED_OUT"), /pg_hba.conf on b/);
+  assert.match(after("RETURNED", "NOT_RETURNED"), /have not returned/);
+  assert.match(after("WAITING"), /remaining dependents/);
+  assert.equal(after("RETURNED", "REMOVED"), "None.");
+});

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.web.system.RunningSystem;
+import org.failoverdashboard.web.system.TestDependents;
 import org.failoverdashboard.web.system.TestHaproxy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,9 @@ final class SharedAgentChecksIT extends FleetTestBase {
               ""));
       awaitFindings(List.of("primary-unrouted null"));
     }
+    awaitFindings(List.of("load-balancer-lost null"));
+    TestDependents.dismissStopped(fleet.awaitLeader().client(), "orders");
+    awaitFindings(List.of());
   }
 
   private void awaitFindings(List<String> expected) {

@@ -93,7 +93,7 @@ class LiveFeedRunnerTest implements BrowserChannel.Listener {
   private List<Change> currentState() {
     return List.of(
         new Change.ReadinessMoved(
-            view(1), new ClusterStatus.Ready(false, true, false, 7, 0, false)));
+            view(1), new ClusterStatus.Ready(false, true, false, 7, 0, false, false)));
   }
 
   private LiveFeed newFeed() {

@@ -57,7 +57,7 @@ class LiveFeedTest {
   @Test
   void readinessIsPushedWithTheCluster() {
     FakeWire browser = join(null);
-    ClusterStatus.Ready readiness = new ClusterStatus.Ready(false, true, false, 2, 0, false);
+    ClusterStatus.Ready readiness = new ClusterStatus.Ready(false, true, false, 2, 0, false, false);
 
     feed.accept(new Change.ReadinessMoved(dueNow(ordersCluster(1, primary())), readiness));
     feed.flush();
@@ -80,7 +80,7 @@ class LiveFeedTest {
 
     feed.accept(
         new Change.ReadinessMoved(
-            staleView, new ClusterStatus.Ready(false, true, false, 2, 0, false)));
+            staleView, new ClusterStatus.Ready(false, true, false, 2, 0, false, false)));
     feed.flush();
 
     assertThat(messageAt(browser, 2).at("/cluster/readiness/findings").asInt()).isEqualTo(2);

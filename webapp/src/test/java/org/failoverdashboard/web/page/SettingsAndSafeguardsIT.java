@@ -10,8 +10,6 @@ import java.util.Objects;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.SqlClient;
-import org.failoverdashboard.web.system.AdminRestClient;
-import org.failoverdashboard.web.system.CliExampleRunner;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +27,7 @@ final class SettingsAndSafeguardsIT {
   void differencesAreShownWithoutSecrets() throws Exception {
     system.awaitCondition(
         "both standbys are compared", () -> readiness().at("/settings/compared").size() == 2);
-    assertThat(runCli("readiness orders")).contains("No differences.");
+    assertThat(system.runCli("readiness orders")).contains("No differences.");
     SqlClient standby = SqlClient.on(RunningSystem.standbyOf(system.orders()));
     Map<String, String> changes =
         Map.of(
@@ -49,7 +47,7 @@ final class SettingsAndSafeguardsIT {
           "all are listed", () -> readiness().at("/settings/differences").size() == changes.size());
 
       assertThat(readiness().toString()).doesNotContain("s3cret");
-      assertThat(runCli("readiness orders"))
+      assertThat(system.runCli("readiness orders"))
           .contains("settings-differ on", "(hidden)")
           .containsPattern("timezone .* Asia/Tokyo .* queries would behave");
       browser.signIn("/clusters/orders").awaitLive();
@@ -83,7 +81,8 @@ final class SettingsAndSafeguardsIT {
       browser.find("dialog[open] [type=submit]").click();
 
       system.awaitCondition("the alert ends", () -> !isOpen("archiving-stopped"));
-      assertThat(runCli("accept-no-archiving orders --reason again")).contains("nothing to accept");
+      assertThat(system.runCli("accept-no-archiving orders --reason again"))
+          .contains("nothing to accept");
     } finally {
       control.execute("delete from safeguard where kind = 'ARCHIVING'");
     }
@@ -115,19 +114,5 @@ final class SettingsAndSafeguardsIT {
 
   private boolean isOpen(String kind) {
     return client.get("/api/v1/alerts").path("open").findValuesAsText("kind").contains(kind);
-  }
-
-  private String runCli(String command) throws Exception {
-    JsonNode key =
-        client
-            .send("POST", "/api/v1/keys", "{\"name\": \"settings\", \"grants\": [\"operator\"]}")
-            .body();
-    try {
-      return new CliExampleRunner(server.uri(), key.path("secret").asText())
-          .run("./failover " + command)
-          .output();
-    } finally {
-      new AdminRestClient(server).delete("/keys/" + key.at("/key/id").asText(), "1");
-    }
   }
 }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.fixtures.TempDirectories;
@@ -267,5 +268,31 @@ public final class RunningSystem {
   private static void shutDown(LabDashboard dashboard, Path directory) {
     dashboard.close();
     TempDirectories.delete(directory);
+  }
+
+  /**
+   * Dismisses the load balancers and consumers of a test, whose absence would affect later tests.
+   */
+  public void dismissDependents() {
+    for (LabCluster cluster : List.of(orders(), catalog())) {
+      TestDependents.dismissStopped(dashboard().client(), cluster.name());
+    }
+  }
+
+  /** Runs a client command as an operator, and returns its output. */
+  public String runCli(String command) throws Exception {
+    DashboardServer server = dashboard().program();
+    JsonNode key =
+        dashboard()
+            .client()
+            .send("POST", "/api/v1/keys", "{\"name\": \"command\", \"grants\": [\"operator\"]}")
+            .body();
+    try {
+      return new CliExampleRunner(server.uri(), key.path("secret").asText())
+          .run("./failover " + command)
+          .output();
+    } finally {
+      new AdminRestClient(server).delete("/keys/" + key.at("/key/id").asText(), "1");
+    }
   }
 }

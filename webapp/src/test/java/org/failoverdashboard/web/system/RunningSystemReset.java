@@ -22,6 +22,7 @@ public final class RunningSystemReset implements AfterAllCallback {
                 .postYaml(
                     "/api/v1/inventory/import?dry_run=false&prune=true", system.initialInventory());
           }
+          system.dismissDependents();
           system.dashboard().awaitHealthy();
           system.reviewLosses();
           assertThat(inventory.lines())

@@ -132,6 +132,10 @@ final class Fields {
         && cluster.at("/readiness/clients_misrouted").asBoolean()) {
       return "clients misrouted";
     }
+    if (diagnosis.matches("healthy|degraded")
+        && cluster.at("/readiness/clients_locked_out").asBoolean()) {
+      return "clients locked out";
+    }
     return diagnosis.matches("healthy|following") && cluster.hasNonNull("degradation")
         ? "network degraded"
         : diagnosis;

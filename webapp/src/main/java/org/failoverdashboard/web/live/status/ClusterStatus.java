@@ -52,6 +52,7 @@ public record ClusterStatus(
    * @param findings the number of findings
    * @param unverified the number of checks that could not run
    * @param clientsMisrouted whether a route of the applications misses the primary
+   * @param clientsLockedOut whether the primary's pg_hba.conf rejects an application
    */
   public record Ready(
       boolean now,
@@ -59,7 +60,8 @@ public record ClusterStatus(
       boolean watchedOnly,
       int findings,
       int unverified,
-      boolean clientsMisrouted) {
+      boolean clientsMisrouted,
+      boolean clientsLockedOut) {
     public static Ready of(Readiness readiness, boolean verdictIsReady) {
       return new Ready(
           verdictIsReady,
@@ -68,7 +70,9 @@ public record ClusterStatus(
           readiness.findings().size(),
           readiness.unverified().size(),
           readiness.findings().stream()
-              .anyMatch(it -> Readiness.ROUTING_FAULTS.contains(it.check())));
+              .anyMatch(it -> Readiness.ROUTING_FAULTS.contains(it.check())),
+          readiness.findings().stream()
+              .anyMatch(it -> it.check().equals("application-locked-out")));
     }
 
     /** The verdict is never READY during an outage, which can be newer than this summary. */
@@ -79,7 +83,8 @@ public record ClusterStatus(
           watchedOnly,
           findings,
           unverified,
-          clientsMisrouted);
+          clientsMisrouted,
+          clientsLockedOut);
     }
   }
 
