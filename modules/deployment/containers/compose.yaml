@@ -48,6 +48,7 @@ services:
       FAILOVER_SECRET_KEY: ZGV2ZWxvcG1lbnQgZGV2ZWxvcG1lbnQgZGV2ZWxvcG0=
       FAILOVER_ADMIN_PASSWORD: development
       FAILOVER_METRICS_PASSWORD: development
+      FAILOVER_AGENT_ADDRESS: dashboard
       # Unencrypted HTTP. The port is published only on localhost.
       FAILOVER_HTTP_HOST: "*"
     ports: ["127.0.0.1:9080:9080", "127.0.0.1:9443:9443"]

@@ -160,6 +160,13 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            # A pod's address changes when it is replaced, but that of the Service does not.
+            - name: FAILOVER_AGENT_ADDRESS
+              value: failover.$(POD_NAMESPACE).svc:9480
             - name: FAILOVER_DB_HOST
               value: "control-database"
           envFrom:

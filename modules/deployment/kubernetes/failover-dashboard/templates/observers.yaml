@@ -68,6 +68,15 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            {{- if not (hasKey .Values.settings "FAILOVER_AGENT_ADDRESS") }}
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            # A pod's address changes when it is replaced, but that of the Service does not.
+            - name: FAILOVER_AGENT_ADDRESS
+              value: {{ .Release.Name }}.$(POD_NAMESPACE).svc:9480
+            {{- end }}
             {{- if .Values.tlsSecret }}
             - name: FAILOVER_HTTPS_CERTIFICATE_FILE
               value: /etc/failover/tls/tls.crt

@@ -175,6 +175,16 @@ final class ChartTest {
         .containsPattern("FAILOVER_HTTP_KEEP_ALIVE\\s+value: \"false\"");
   }
 
+  @Test
+  void agentAddressIsTheServiceUnlessItIsSet() {
+    assertThat(renderTemplate(Map.of()))
+        .containsSubsequence(
+            "name: POD_NAMESPACE", "FAILOVER_AGENT_ADDRESS", "failover.$(POD_NAMESPACE).svc:9480");
+    assertThat(renderTemplate(Map.of("settings.FAILOVER_AGENT_ADDRESS", "agent.test")))
+        .containsOnlyOnce("FAILOVER_AGENT_ADDRESS")
+        .contains("agent.test");
+  }
+
   /** They are for whoever has no Helm, and say the same as the chart. */
   @Test
   void plainManifestsMatchChart() throws IOException {

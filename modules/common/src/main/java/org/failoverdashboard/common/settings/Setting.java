@@ -1,5 +1,6 @@
 package org.failoverdashboard.common.settings;
 
+import static org.failoverdashboard.common.settings.SettingType.ADDRESS;
 import static org.failoverdashboard.common.settings.SettingType.BOOLEAN;
 import static org.failoverdashboard.common.settings.SettingType.COUNT;
 import static org.failoverdashboard.common.settings.SettingType.DURATION;
@@ -89,6 +90,7 @@ public enum Setting {
   KEYSTORE_PASSWORD(SECRET, "changeit", "Password of the keystore"),
   AGENT_HOST(TEXT, "*", "Listen address of the HAProxy agent"),
   AGENT_PORT(number("a port", 0, 65_535), "9480", "Port of the HAProxy agent; 0 disables"),
+  AGENT_ADDRESS(ADDRESS, "<detected>", "Where HAProxy reaches this instance's agent"),
   PUBLIC_URL(TEXT, "<from the request>", "External URL, for OpenID Connect and notification links"),
 
   NODES_TLS(SSL_MODE, "prefer", "TLS mode; use `verify-full` in production"),

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.network.HostPort;
 
 /**
  * The Java type and the valid values of a setting.
@@ -38,6 +39,12 @@ public record SettingType(
   static final SettingType SSL_MODE =
       oneOf("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
   static final SettingType PORT = number("a port", 1, 65_535);
+  static final SettingType ADDRESS =
+      text(
+              "a host name or IPv4 address, with an optional port",
+              false,
+              text -> HostPort.parse(text, 1).isPresent())
+          .strict();
   static final SettingType COUNT = atLeast(0);
   static final SettingType LIST =
       new SettingType(List.class, "a comma-separated list", false, SettingType::split, _ -> true);

@@ -47,6 +47,13 @@ class SettingTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"https://one.test", "one.test:0", "one.test:65536", "one two", "'one,two'", "*"})
+  void invalidAgentAddressIsRejected(String text) {
+    assertThatThrownBy(() -> Setting.AGENT_ADDRESS.parse(Object.class, text))
+        .hasMessageContainingAll("FAILOVER_AGENT_ADDRESS", text, "a host name or IPv4 address");
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "PASSWORD_ITERATIONS, 999, from 1000 to 5000000",
     "PASSWORD_ITERATIONS, 5000001, from 1000 to 5000000",

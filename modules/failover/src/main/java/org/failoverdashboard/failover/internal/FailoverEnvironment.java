@@ -117,8 +117,9 @@ final class FailoverEnvironment {
       InstanceRegistry instances,
       Inventory inventory,
       @Setting.Value(Setting.AGENT_HOST) String host,
-      @Setting.Value(Setting.AGENT_PORT) int port) {
-    return new AgentAddressStore(database, instances, inventory, host, port);
+      @Setting.Value(Setting.AGENT_PORT) int port,
+      @Setting.Value(Setting.AGENT_ADDRESS) Optional<String> address) {
+    return new AgentAddressStore(database, instances, inventory, host, port, address);
   }
 
   @Produces

@@ -24,7 +24,8 @@ public record AgentAddressStore(
     InstanceRegistry instances,
     Inventory inventory,
     String listenHost,
-    int port)
+    int port,
+    Optional<String> configuredAddress)
     implements AgentAddresses {
   private static final Set<String> WILDCARDS = Set.of("*", "0.0.0.0", "::");
 
@@ -73,6 +74,12 @@ public record AgentAddressStore(
 
   /** A load balancer is usually in the same network as the nodes. */
   private Optional<HostPort> own() {
+    if (port == 0) {
+      return Optional.empty();
+    }
+    if (configuredAddress.isPresent()) {
+      return HostPort.parse(configuredAddress.get(), port);
+    }
     String host =
         WILDCARDS.contains(listenHost)
             ? inventory.clusters().stream()
@@ -81,6 +88,6 @@ public record AgentAddressStore(
                 .map(node -> LocalAddress.towards(node.address()))
                 .orElseGet(LocalAddress::any)
             : listenHost;
-    return port == 0 ? Optional.empty() : Optional.of(new HostPort(host, port));
+    return Optional.of(new HostPort(host, port));
   }
 }
