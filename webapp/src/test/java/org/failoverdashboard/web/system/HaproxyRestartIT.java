@@ -109,6 +109,34 @@ final class HaproxyRestartIT {
   }
 
   @Test
+  void sessionFromBeforeAReloadEndsAlthoughItsServerRuns() throws Exception {
+    primaryName = "billing-1";
+    ServerSocket agent = listen(PortAllocator.shared().next(), this::agentReply);
+    ServerSocket server =
+        listen(
+            PortAllocator.shared().next(),
+            connection -> {
+              connection.getOutputStream().write('!');
+              return new String(
+                  connection.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            });
+    String configuration =
+        generate(
+                List.of(new HostPort("127.0.0.1", server.getLocalPort())),
+                List.of(new HostPort("127.0.0.1", agent.getLocalPort())))
+            .replace("inspect-delay 600ms", "inspect-delay 5s")
+            .replace("hard-stop-after 5m", "hard-stop-after 2s");
+    haproxy.load(configuration);
+    try (Socket session = new Socket(InetAddress.getLoopbackAddress(), haproxy.port(5432))) {
+      assertThat(session.getInputStream().read()).isEqualTo('!');
+
+      haproxy.reloadGracefully(configuration);
+
+      assertThat(session.getInputStream().read()).isEqualTo(-1);
+    }
+  }
+
+  @Test
   void manualShowsTheGeneratedSection() throws IOException {
     assertThat(
             generate(
@@ -213,7 +241,11 @@ final class HaproxyRestartIT {
         new Cluster(
             new ClusterId(new UUID(0, 1)), "billing", Policy.DEFAULT, nodes, 1, null, false, 0);
     return HaproxyConfiguration.of(
-        List.of(cluster), _ -> Optional.of(new ClusterPort(5432, 5433, false, null)), agents);
+        List.of(cluster),
+        _ -> Optional.of(new ClusterPort(5432, 5433, false, null)),
+        agents,
+        List.of(),
+        names -> names);
   }
 
   private String withLocalPaths(String text) {

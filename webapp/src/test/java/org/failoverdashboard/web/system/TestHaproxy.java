@@ -34,6 +34,15 @@ public final class TestHaproxy implements AutoCloseable {
 
   /** Starts or reloads HAProxy, and returns when only the new process accepts connections. */
   public void load(String configuration) throws IOException {
+    replaceProcess(configuration, " -st ");
+  }
+
+  /** Reloads as systemd does, and waits until the old process has no sessions left. */
+  void reloadGracefully(String configuration) throws IOException {
+    replaceProcess(configuration, " -sf ");
+  }
+
+  private void replaceProcess(String configuration, String stopOption) throws IOException {
     String local =
         BIND_PATTERN
             .matcher(configuration)
@@ -54,7 +63,7 @@ public final class TestHaproxy implements AutoCloseable {
                 "-c",
                 "PATH=$PATH:/usr/sbin exec haproxy -db -n 200 -f "
                     + file
-                    + (previous.isEmpty() ? "" : " -st " + previous.getLast().pid()))
+                    + (previous.isEmpty() ? "" : stopOption + previous.getLast().pid()))
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();
