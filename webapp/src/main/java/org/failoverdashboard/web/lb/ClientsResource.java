@@ -10,14 +10,13 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.network.DnsNames;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.failover.api.AgentAddresses;
@@ -39,8 +38,7 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class ClientsResource {
   private static final int MAX_AGENTS = 32;
-  private static final Pattern AGENT_PATTERN =
-      Pattern.compile("([A-Za-z0-9][\\w.-]{0,252})(?::(\\d{1,5}))?");
+  private static final int DEFAULT_HTTPS_PORT = 9443;
 
   @Inject private Inventory inventory;
   @Inject private ClientPaths paths;
@@ -64,7 +62,7 @@ public class ClientsResource {
   @Operation(
       summary = "Get a cluster's poolers, DNS names and connection settings",
       description =
-          "Poolers are read every second. DNS names are read after each change and every 30 seconds. The settings are for libpq, JDBC, Npgsql, pgx, HAProxy and PgBouncer.")
+          "Poolers are read every second. DNS names are read after each change and every 30 seconds. The settings are for libpq, JDBC, Npgsql, pgx, node-postgres, HAProxy and PgBouncer.")
   @APIResponse(responseCode = "200", description = "The last observed state and the settings")
   public ClusterClients clients(@PathParam("name") String name) {
     Cluster cluster =
@@ -93,11 +91,15 @@ public class ClientsResource {
               description =
                   "Where HAProxy reaches the instances: up to 32 values of host or host:port, separated by commas. By default, their own addresses.")
           @QueryParam("agents")
-          @Nullable String agents) {
+          @Nullable String agents,
+      @Parameter(
+              description =
+                  "Adds a frontend for the dashboard on port 443. Lists the HTTPS addresses of the instances, in the format of agents. The default port is 9443.")
+          @QueryParam("dashboard")
+          @Nullable String dashboard) {
+    List<HostPort> dashboards = dashboard == null ? List.of() : parseDashboards(dashboard);
     List<HostPort> addresses =
-        agents == null
-            ? agentAddresses.all()
-            : Stream.of(agents.split(",", -1)).map(this::parseAgent).distinct().toList();
+        agents == null ? agentAddresses.all() : parseAddresses("agents", agents, agentPort);
     if (addresses.isEmpty() || addresses.size() > MAX_AGENTS) {
       throw new InvalidInputException(
           "agents",
@@ -108,18 +110,36 @@ public class ClientsResource {
             cluster -> cluster.nodes().isEmpty() || inventory.port(cluster.name()).isEmpty())) {
       throw new NotFoundException("There is no cluster to route to. Add one first.");
     }
-    return HaproxyConfiguration.of(inventory.clusters(), inventory::port, addresses);
+    return HaproxyConfiguration.of(
+        inventory.clusters(), inventory::port, addresses, dashboards, DnsNames::among);
   }
 
-  private HostPort parseAgent(String text) {
-    Matcher match = AGENT_PATTERN.matcher(text.strip());
-    if (match.matches()) {
-      int port = match.group(2) == null ? agentPort : Integer.parseInt(match.group(2));
-      if (port >= 1 && port <= 65_535) {
-        return new HostPort(match.group(1), port);
+  private List<HostPort> parseDashboards(String text) {
+    List<HostPort> addresses = parseAddresses("dashboard", text, DEFAULT_HTTPS_PORT);
+    if (addresses.size() > MAX_AGENTS) {
+      throw new InvalidInputException("dashboard", "must list 1 to " + MAX_AGENTS + " instances");
+    }
+    int port = HaproxyConfiguration.DASHBOARD_PORT;
+    for (Cluster cluster : inventory.clusters()) {
+      if (inventory
+          .port(cluster.name())
+          .filter(it -> it.port() == port || it.readPort() == port)
+          .isPresent()) {
+        throw new InvalidInputException(
+            "dashboard",
+            "needs port %d; give %s another HAProxy port".formatted(port, cluster.name()));
       }
     }
-    throw new InvalidInputException(
-        "agents", "must be addresses such as 10.0.0.9:9480, separated by commas");
+    return addresses;
+  }
+
+  private static List<HostPort> parseAddresses(String parameter, String text, int defaultPort) {
+    String rule = "must be addresses such as 10.0.0.9 or 10.0.0.9:PORT, separated by commas";
+    return Stream.of(text.split(",", -1))
+        .map(it ->
+            HostPort.parse(it, defaultPort)
+                .orElseThrow(() -> new InvalidInputException(parameter, rule)))
+        .distinct()
+        .toList();
   }
 }

@@ -389,6 +389,21 @@ final class HaproxyIT {
   }
 
   @Test
+  void dashboardFrontendRejectsBadAddressesAndAUsedPort() throws Exception {
+    for (String addresses : List.of("one,", "one:0", "one%0Abind", "https://one")) {
+      assertThat(rest.get("/haproxy?dashboard=" + addresses).text())
+          .contains("must be addresses such as");
+    }
+    declare("{\"haproxy_port\": 443}");
+    try {
+      assertThat(rest.get("/haproxy?dashboard=127.0.0.1").text())
+          .contains("give orders another HAProxy port");
+    } finally {
+      declare("{\"haproxy_port\": %d}".formatted(ports.get(orders)));
+    }
+  }
+
+  @Test
   void documentedDashboardFrontendIsValid() throws Exception {
     String page = Files.readString(Path.of("..", "docs", "operations/load-balancing.md"));
     String documentedConfig = codeBlock(page, "frontend dashboard");
@@ -398,10 +413,7 @@ final class HaproxyIT {
         .allMatch(line -> line.contains(" sni str(") && line.contains(" check-sni "));
     Path directory = system.directory("haproxy");
     Path configuration = directory.resolve("observers.cfg");
-    Files.writeString(
-        configuration,
-        "defaults\n  mode http\n  timeout connect 1s\n  timeout client 1m\n  timeout server 1m\n"
-            + documentedConfig.replace("/etc/haproxy", directory + ""));
+    Files.writeString(configuration, documentedConfig.replace("/etc/haproxy", directory + ""));
 
     Process check =
         new ProcessBuilder(
@@ -418,6 +430,7 @@ final class HaproxyIT {
 
     String output = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(check.waitFor()).as(output).isZero();
+    assertThat(output).doesNotContain("missing timeouts");
   }
 
   private static String codeBlock(String page, String prefix) {
