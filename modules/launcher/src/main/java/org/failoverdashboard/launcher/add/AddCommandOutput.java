@@ -96,7 +96,7 @@ final class AddCommandOutput {
         new StringBuilder("\nUse these HAProxy lines to route clients to the primary:\n\n");
     for (JsonNode node : cluster.path("nodes")) {
       haproxyLines.append(
-          "  server %1$s %2$s agent-send \"/lb/v1/clusters/%3$s/nodes/%1$s/primary ready\\n\" disabled\n"
+          "  server %1$s %2$s tcp-ut 7s agent-send \"/lb/v1/clusters/%3$s/nodes/%1$s/primary ready\\n\" disabled\n"
               .formatted(node.path("name").asText(), formatAddress(node), clusterName));
     }
     return haproxyLines + "\n'failover haproxy' prints a complete configuration.\n";
