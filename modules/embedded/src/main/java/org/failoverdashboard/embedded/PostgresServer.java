@@ -213,6 +213,7 @@ public final class PostgresServer implements AutoCloseable {
   public Connection connect(String database) throws SQLException {
     Properties properties = new Properties();
     properties.setProperty("options", "-c default_transaction_isolation=read\\ committed");
+    properties.setProperty("ApplicationName", "failover-tool");
     return connect(database, settings.superuser(), settings.password(), properties);
   }
 

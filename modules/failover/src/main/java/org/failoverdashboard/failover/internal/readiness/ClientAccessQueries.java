@@ -22,7 +22,10 @@ final class ClientAccessQueries {
   private static final String SESSION_CHECKS =
       "clients-refused, standby-refused, application-locked-out, consumer-lost";
 
-  /** Omits base backups, table synchronization and the sessions of failover managers. */
+  /**
+   * Omits base backups, table synchronization, failover managers, and the role for pg_rewind, whose
+   * login the host checks test.
+   */
   private static final String SESSIONS_SQL =
       """
       select case when sender.pid is null then 'APPLICATION' when datname is null then 'WAL_CONSUMER'
@@ -36,9 +39,11 @@ final class ClientAccessQueries {
       from pg_stat_activity a left join pg_stat_ssl using (pid) left join pg_stat_gssapi using (pid)
         left join pg_stat_replication sender on sender.pid = a.pid
         left join pg_replication_slots on active_pid = sender.pid and not temporary
-      where a.usename is not null and a.application_name !~ '^(failover-dashboard|pg_rewind|pg_basebackup|Patroni|repmgr)|slotsync worker$'
+        join pg_roles on pg_roles.oid = a.usesysid
+      where a.application_name !~ '^(failover-(dashboard|tool)|rejoin[.]sh|pg_rewind|pg_basebackup|Patroni|repmgr)|slotsync worker$'
         and case backend_type
           when 'client backend' then a.client_addr is not null and not pg_is_in_recovery()
+            and (rolsuper or not has_function_privilege(a.usesysid, 'pg_read_binary_file(text)', 'execute'))
           when 'walsender' then sender.state in ('catchup', 'streaming')
             and (datname is null or slot_name !~ '^pg_\\d+_sync_')
             and not exists (select from pg_stat_replication backup

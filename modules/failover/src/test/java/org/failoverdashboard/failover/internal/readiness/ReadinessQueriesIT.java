@@ -284,6 +284,25 @@ final class ReadinessQueriesIT {
   }
 
   @Test
+  void listsApplicationsButNotTheSessionsOfARejoin() throws Exception {
+    SqlClient.on(primary)
+        .execute(
+            "create role shop login password 's'",
+            "create role rewinder login password 'r'",
+            "grant execute on function pg_read_binary_file(text) to rewinder");
+    try (Connection _ = primary.server().connect("postgres", "shop", "s");
+        Connection _ = primary.server().connect("postgres", "rewinder", "r");
+        Connection script = primary.server().connect("template1", "shop", "s")) {
+      script.setClientInfo("ApplicationName", "rejoin.sh");
+
+      assertThat(inspect(primary, "actor", "a").access().sessions())
+          .map(it -> it.client().user() + " " + it.client().database())
+          .contains("shop postgres")
+          .doesNotContain("rewinder postgres", "shop template1");
+    }
+  }
+
+  @Test
   void reportsReplicationHbaEntries() throws Exception {
     assertThat(facts(inspect(standby, "actor", "a"), Kind.STREAMS_TO_NOBODY)).hasSize(1);
 
