@@ -92,7 +92,7 @@ function summary(incident, events, reports, now) {
   const dependents = dependentReport(events);
   return [
     line("Cause", cause(incident, events)),
-    line("Client outage", outage(incident, now)),
+    line("Client outage", outage(incident, now), dependents?.payload.dependents.some(({ outcome }) => outcome !== "RETURNED") && " That does not cover the unconfirmed dependents."),
     ...(dependents ? [line("Dependents", `${dependents.reason}.`)] : []),
     ...(incident.replay_wait ? [line("Wait for replay", replayWait(incident.replay_wait))] : []),
     line("Lost transactions", loss(incident, reports)),
