@@ -180,6 +180,10 @@ tests:
       - {series: 'failover_readiness_findings{check="archiving-stopped", instance="one"}', values: 1x20}
       - {series: 'failover_readiness_findings{check="protection-lost", instance="one"}', values: 1x20}
       - {series: 'failover_readiness_findings{check="primary-unrouted", instance="one"}', values: 1x20}
+      - {series: 'failover_readiness_findings{check="slot-retains-wal", instance="one"}', values: 1x20}
+      - {series: 'failover_readiness_findings{check="consumer-lost", instance="one"}', values: 1x20}
+      - {series: 'failover_readiness_findings{check="load-balancer-lost", instance="one"}', values: 1x20}
+      - {series: 'failover_readiness_findings{check="application-locked-out", instance="one"}', values: 1x20}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 2m
@@ -191,6 +195,10 @@ tests:
           - {labels: '{alertname="FailoverArchivingStopped"}', value: 1}
           - {labels: '{alertname="FailoverProtectionLost"}', value: 1}
           - {labels: '{alertname="FailoverClientsMisrouted"}', value: 1}
+          - {labels: '{alertname="FailoverSlotRetainsWal"}', value: 1}
+          - {labels: '{alertname="FailoverConsumerLost"}', value: 1}
+          - {labels: '{alertname="FailoverLoadBalancerLost"}', value: 1}
+          - {labels: '{alertname="FailoverApplicationLockedOut"}', value: 1}
 
   - name: one member's view makes a group unprotected, and all views make it unavailable
     interval: 1m

@@ -104,6 +104,38 @@ groups:
           summary: Applications do not reach a primary
           description: Writes fail or reach a wrong server. The Readiness page names the cluster and the route.
           runbook_url: docs/operations/monitoring.md#clients-misrouted
+      - alert: FailoverApplicationLockedOut
+        expr: max(failover_readiness_findings{check="application-locked-out"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A primary's pg_hba.conf rejects an application
+          description: The application cannot connect. The Readiness page names it.
+          runbook_url: docs/operations/monitoring.md#application-locked-out
+      - alert: FailoverLoadBalancerLost
+        expr: max(failover_readiness_findings{check="load-balancer-lost"}) > 0
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: A load balancer has stopped polling
+          description: Its clients would not follow a failover. The Readiness page names it.
+          runbook_url: docs/operations/monitoring.md#load-balancer-lost
+      - alert: FailoverConsumerLost
+        expr: max(failover_readiness_findings{check="consumer-lost"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A WAL consumer or logical consumer has stopped streaming
+          description: A backup or subscriber receives no changes. The Readiness page names it.
+          runbook_url: docs/operations/monitoring.md#consumer-lost
+      - alert: FailoverSlotRetainsWal
+        expr: max(failover_readiness_findings{check="slot-retains-wal"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: An inactive slot retains more WAL than the policy allows
+          description: It can fill the disk. The Readiness page names the slot and shows the fix.
+          runbook_url: docs/operations/monitoring.md#slot-retains-wal
       - alert: FailoverProtectionLost
         expr: max(failover_readiness_findings{check="protection-lost"}) > 0
         for: 1m
