@@ -376,6 +376,12 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>com.zaxxer</groupId>
+          <artifactId>HikariCP</artifactId>
+          <version>${hikari.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>org.jsoup</groupId>
           <artifactId>jsoup</artifactId>
           <scope>test</scope>

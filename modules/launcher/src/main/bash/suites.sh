@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # Defines the test suites and installs their prerequisites. A test joins a suite through a JUnit tag of the same name.
-# Sourced; needs say.sh, packages.sh, maven.sh, package.sh and REPO.
+# Sourced; needs say.sh, packages.sh, node.sh, maven.sh, package.sh and REPO.
 
 # In the order of the CI rotation.
-SUITES="storage monitoring operations access identity pages forms alerts failover leader switchover routing rejoin
-  host-safety setup regions instances control-plane group managers large-fleets"
+SUITES="storage monitoring operations access identity pages forms alerts failover leader switchover routing clients
+  rejoin host-safety setup regions instances control-plane group managers large-fleets"
 # These build releases or need programs that the distributions lack, so --all leaves them out.
 RELEASE_SUITES="upgrade packages kubernetes"
 
@@ -106,6 +106,16 @@ install_prerequisites() {
       need "$purpose" haproxy /usr/sbin/haproxy
       need "$purpose" knot /usr/sbin/knotd
       need "$purpose" pgpool2 /usr/sbin/pgpool
+      ;;
+    clients)
+      install_prerequisites setup
+      need "$purpose" nftables /usr/sbin/nft
+      need "$purpose" pgbouncer /usr/sbin/pgbouncer
+      need "$purpose" knot /usr/sbin/knotd
+      /usr/bin/python3 -c 'import psycopg2' 2>/dev/null || need "$purpose" python3-psycopg2
+      find_node
+      progress "Installing node-postgres" "$log" npm install --prefix "$REPO/target/node-postgres" --prefer-offline \
+        --ignore-scripts --no-audit --no-fund pg@8.23.1 || explain_failure "$log"
       ;;
     rejoin)
       need_postgres "$purpose"

@@ -106,6 +106,12 @@ final class DebianHosts implements AutoCloseable {
         });
   }
 
+  /** Returns the password that the start command printed. */
+  String adminPassword() throws IOException {
+    return Files.readString(directory.resolveSibling("start.log"))
+        .replaceFirst("(?s).*user admin, password (\\S+).*", "$1");
+  }
+
   /** Runs another command of the program. */
   Said runCli(String command, String databasePassword) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(launchCommand(command));
