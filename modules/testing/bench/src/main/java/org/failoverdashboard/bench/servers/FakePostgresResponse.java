@@ -134,7 +134,9 @@ record FakePostgresResponse(
   private static final List<Known> KNOWN =
       List.of(
           new Known("select 'SERVER', *", READINESS_RESPONSE),
-          new Known("select 'BROKEN_FILE'", NO_FINDINGS), new Known("as dependent_kind", NO_FINDINGS), new Known("as entry_type", NO_FINDINGS),
+          new Known("select 'BROKEN_FILE'", NO_FINDINGS),
+          new Known("as dependent_kind", NO_FINDINGS),
+          new Known("as entry_type", NO_FINDINGS),
           new Known("select 'STREAMS_TO_NOBODY'", NO_FINDINGS),
           new Known("select quote_ident(current_user)", ALL_PRIVILEGES),
           new Known("pg_stat_get_wal_senders()", PROBE_RESPONSE),
