@@ -30,10 +30,10 @@ class EventTypesTest {
           "(access|alert|cluster|failover|fleet|history|incident|inventory|node|operation|order"
               + "|simulation|system)(\\.[a-z]+)?\\.[a-z]+([_-][a-z]+)*");
 
-  /** What looks like one and is a setting, a logger, a file or a column. */
+  /** What looks like one and is a setting, logger, file, column or HAProxy section. */
   private static final Pattern NON_EVENT_PATTERN =
       Pattern.compile(
-          "failover\\.(observer|repository|events|.*\\..*)|.*\\.(xhtml|md|java|id|name)|system\\.exit");
+          "failover\\.(observer|repository|events|dashboard|.*\\..*)|.*\\.(xhtml|md|java|id|name)|system\\.exit");
 
   private static final List<String> MODULES =
       List.of(
