@@ -24,7 +24,7 @@ public final class TestDependents {
             list(client, cluster)
                 .noneMatch(it ->
                     it.path("kind").asText().equals("LOAD_BALANCER")
-                        && it.path("status").asText().equals("ACTIVE")));
+                        && !it.path("status").asText().matches("LOST|NEW")));
     list(client, cluster)
         .filter(it -> !it.path("kind").asText().equals("APPLICATION"))
         .forEach(it ->
