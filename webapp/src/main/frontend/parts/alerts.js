@@ -3,7 +3,7 @@
 import { h, on } from "../lib/dom.js";
 import { duration, plural, since, stamp, time } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
-import { ask, clusterPath } from "../lib/links.js";
+import { ask, clusterPath, incidentPath } from "../lib/links.js";
 import { mayAct } from "../lib/rights.js";
 import { Reasoned } from "./reasoned.js";
 
@@ -12,10 +12,11 @@ const LOOK = {
   WARNING: { word: "Warning", icon: "warning", tone: "warning" },
 };
 const ENDED = { word: "Resolved", icon: "healthy", tone: "idle" };
+const CLOSED = { word: "Closed", icon: "unknown", tone: "idle" };
 
-export const alerts = ({ open, ended, silences }) => [
+export const alerts = ({ open, ended, silences, covered_by: causes }) => [
   h("p", { class: "sentence", "data-key": "sentence", role: "status" }, open.length === 0 ? "No open alerts." : `${plural(open.length, "alert")} ${open.length === 1 ? "is" : "are"} open`),
-  open.length > 0 && h("section", { class: "card", "data-key": "open", "aria-label": "Open alerts" }, h("ul", { class: "findings" }, open.map((alert) => one(alert, Date.now())))),
+  open.length > 0 && h("section", { class: "card", "data-key": "open", "aria-label": "Open alerts" }, h("ul", { class: "findings" }, open.map((alert) => one(alert, Date.now(), causes?.[alert.id])))),
   section("silences", "Silences", silences.map(silence), "No alerts are silenced."),
   section("ended", "Recent history", ended.map(past), "No alerts were resolved recently."),
 ];
@@ -26,14 +27,15 @@ const section = (key, title, items, emptyText) =>
 /**
  * Renders an open alert with its remedy, notifications and acknowledgment.
  * @param now the time that the page shows
+ * @param cause the key of the alert that covers it, if any
  */
-export const one = (alert, now) =>
+export const one = (alert, now, cause) =>
   h(
     "li",
     { "data-key": alert.id, "data-alert": alert.key },
-    h("p", null, badge(LOOK[alert.severity] ?? LOOK.WARNING), " ", about(alert), alert.summary),
+    h("p", null, badge(LOOK[alert.severity] ?? LOOK.WARNING), " ", about(alert), alert.description ?? alert.summary, incidentLink(alert)),
     alert.remedy && h("p", { class: "remedy" }, alert.remedy),
-    h("p", { class: "quiet" }, "Opened ", since(alert.opened_at, now), ". ", ...heard(alert, now), ...(alert.acknowledged ? inHand(alert.acknowledged, now) : [])),
+    h("p", { class: "quiet" }, "Opened ", since(alert.opened_at, now), ". ", cause && `Covered by ${cause}. `, ...heard(alert, now), ...(alert.acknowledged ? inHand(alert.acknowledged, now) : [])),
     mayAct(alert.cluster ?? undefined) && h(
       "p",
       { class: "buttons" },
@@ -43,6 +45,8 @@ export const one = (alert, now) =>
   );
 
 const inHand = ({ by, at, reason }, now) => [" ", h("b", null, by === document.documentElement.dataset.me ? "You" : by), " acknowledged this alert at ", time(at, now), reason ? `: ${reason}` : "."];
+
+const incidentLink = ({ incident }) => incident && [" ", h("a", { href: incidentPath(incident) }, "Incident")];
 
 const about = ({ cluster }) => cluster && [h("a", { href: clusterPath(cluster) }, cluster), ": "];
 
@@ -60,7 +64,7 @@ function past(alert) {
   return h(
     "li",
     { "data-key": alert.id },
-    h("p", null, badge(ENDED), " ", about(alert), alert.summary),
+    h("p", null, badge(alert.outcome?.recovered === false ? CLOSED : ENDED), " ", about(alert), alert.description ?? alert.summary, incidentLink(alert)),
     h("p", { class: "quiet" }, `${word} for ${length}, until `, time(alert.resolved_at, now), ". ", ...heard(alert, now), ...(alert.acknowledged ? inHand(alert.acknowledged, now) : [])),
   );
 }

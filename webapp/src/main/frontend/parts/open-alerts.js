@@ -14,12 +14,17 @@ let again = false;
 /** The cluster whose alerts the page shows in full; null while it only counts. */
 let own = null;
 let changed = () => {};
+let causes = {};
+let loadedAt = 0;
+
+const REFRESH_MS = 5000;
 
 /** @param past the moment that the page shows; null for now */
 export function heardOfAlerts({ type, event }, past, soon) {
   changed = soon;
   if (type === "snapshot" || type === "resumed") return load(past);
-  if (past || !event?.type.startsWith("alert.")) return undefined;
+  if (past) return undefined;
+  if (!event?.type.startsWith("alert.")) return isOutdated() ? load() : undefined;
   meanwhile?.push(event);
   happened(event);
   soon();
@@ -32,15 +37,20 @@ function happened({ type, payload }) {
   if (type === "alert.resolved") open.delete(payload.alert);
 }
 
+/** No event reports a changed description, and a user with limited access gets none for a region's alert. */
+const isOutdated = () => Date.now() - loadedAt > REFRESH_MS && [...open.values()].some(({ cluster, clusters }) => (cluster ? cluster === own : clusters?.length > 0));
+
 const concernsOwn = ({ stream, payload }) => own !== null && (stream === `cluster:${own}` || Boolean(payload.alerts?.some((key) => key.startsWith(`${own}/`))));
 
 async function load(past = null) {
+  loadedAt = Date.now();
   again = meanwhile !== null;
   if (again) return;
   meanwhile = [];
   try {
     const answer = await ask(past ? `/alerts?as_of=${encodeURIComponent(past.text)}` : "/alerts");
     open = new Map(answer.open.map((alert) => [alert.id, alert]));
+    causes = answer.covered_by ?? {};
     meanwhile.forEach(happened);
   } catch {
     // Retried on the next snapshot.
@@ -60,7 +70,7 @@ export function openAlerts() {
 export function alertsOf(cluster, now) {
   own = cluster;
   const all = [...open.values()].filter((alert) => alert.cluster === cluster);
-  return all.length > 0 && h("section", { class: "card", "aria-labelledby": "alerts-title" }, h("h2", { id: "alerts-title" }, plural(all.length, "open alert")), h("ul", { class: "findings" }, all.map((alert) => one(alert, now))));
+  return all.length > 0 && h("section", { class: "card", "aria-labelledby": "alerts-title" }, h("h2", { id: "alerts-title" }, plural(all.length, "open alert")), h("ul", { class: "findings" }, all.map((alert) => one(alert, now, causes[alert.id]))));
 }
 
 /** Data source for the buttons of {@link alertsOf}. */

@@ -14,6 +14,7 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
@@ -47,12 +48,18 @@ public class AlertsResource {
   @Inject private Authorizer authorizer;
 
   /**
-   * The alerts visible to the caller. Alerts without a cluster require access to all clusters.
+   * The alerts visible to the caller. An alert that affects several clusters lists only the visible
+   * ones.
    *
    * @param open newest first
    * @param ended the most recently resolved
+   * @param coveredBy the key of the alert that is sent instead, by the id of an open alert
    */
-  public record AlertList(List<Alert> open, List<Alert> ended, List<AlertSilence> silences) {
+  public record AlertList(
+      List<Alert> open,
+      List<Alert> ended,
+      List<AlertSilence> silences,
+      Map<UUID, String> coveredBy) {
     public AlertList {
       open = List.copyOf(open);
       ended = List.copyOf(ended);
@@ -74,12 +81,15 @@ public class AlertsResource {
           @Nullable String asOf) {
     if (asOf != null) {
       Instant asOfTime = TimestampParser.read("as_of", asOf);
-      return new AlertList(filterVisible(alertService.openAt(asOfTime)), List.of(), List.of());
+      return new AlertList(
+          filterVisible(alertService.openAt(asOfTime)), List.of(), List.of(), Map.of());
     }
+    List<Alert> open = filterVisible(alertService.open());
     return new AlertList(
-        filterVisible(alertService.open()),
+        open,
         filterVisible(alertService.resolved(MAX_ENDED_ALERTS)),
-        caller.visible().everything() ? channelService.silences() : List.of());
+        caller.visible().everything() ? channelService.silences() : List.of(),
+        alertService.coveringKeys(open));
   }
 
   @POST
@@ -108,7 +118,16 @@ public class AlertsResource {
   }
 
   private List<Alert> filterVisible(List<Alert> alerts) {
-    return alerts.stream().filter(alert -> isVisible(caller.visible(), alert)).toList();
+    return filterVisible(caller.visible(), alerts);
+  }
+
+  static List<Alert> filterVisible(VisibleClusters visible, List<Alert> alerts) {
+    return alerts.stream()
+        .map(alert ->
+            alert.withClusters(
+                alert.clusters().stream().filter(it -> visible.sees(it.name())).toList()))
+        .filter(alert -> isVisible(visible, alert) || !alert.clusters().isEmpty())
+        .toList();
   }
 
   private static boolean isVisible(VisibleClusters visibleClusters, Alert alert) {

@@ -193,6 +193,7 @@ final class MetricsIT {
             "refresh-inventory",
             "refresh-users",
             "renew-live-state",
+            "report-outages",
             "roll-up-samples",
             "sample-nodes",
             "publish-agent-address",

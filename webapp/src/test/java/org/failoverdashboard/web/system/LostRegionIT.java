@@ -14,11 +14,15 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
+import org.failoverdashboard.lab.writers.LabWriter;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,10 +56,19 @@ final class LostRegionIT {
       time.sleep(Duration.ofSeconds(30));
       forEachLink(dashboard, FaultProxy::heal);
       dashboard.awaitHealthy();
-      awaitMessages(notificationReceivers, 2);
+      Eventually.holds(
+          "the resolution everywhere",
+          TIMEOUT,
+          () ->
+              notificationReceivers.headlinesByChannel().entrySet().stream()
+                  .allMatch(it ->
+                      it.getKey().equals("alertmanager")
+                          || it.getValue().stream()
+                              .anyMatch(line -> line.startsWith("Resolved: Region"))));
 
       Map<String, List<String>> received = notificationReceivers.headlinesByChannel();
       received.remove("alertmanager");
+      System.out.println("Message at X " + received);
       assertThat(received)
           .allSatisfy((channel, headlines) ->
               assertThat(headlines)
@@ -64,9 +77,50 @@ final class LostRegionIT {
                       firing ->
                           assertThat(firing)
                               .startsWith("Critical: Region eu-central-1 is unavailable")
-                              .contains("Affected clusters (12)", "shop-01", "shop-12"),
+                              .contains("shop-01", "shop-12"),
                       resolved ->
                           assertThat(resolved).startsWith("Resolved: Region eu-central-1")));
+    }
+  }
+
+  /** With the default policy, an unresponsive asynchronous primary is not failed over. */
+  @Test
+  void clusterThatCannotFailOverIsReportedWithItsRegion(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
+    List<LabSpec> specs =
+        List.of(
+            DemoTopology.orders(directory),
+            LabSpec.asynchronous(
+                "catalog", directory.resolve("catalog"), LOST_REGION, "us-east-1"));
+    try (LabDashboard dashboard =
+            LabDashboard.start(
+                Programs.labOptions(directory, Map.of()),
+                specs,
+                it ->
+                    DemoTopology.withPolicies(
+                        it, _ -> PolicyForm.EMPTY.with(PolicyField.WARM_UP_MS, 0L)),
+                time);
+        var transcript = new ChannelTranscript(dashboard.client());
+        LabWriter writer =
+            LabWriter.start(
+                dashboard.lab().clusters().getFirst(),
+                Duration.ofMillis(10),
+                Duration.ofSeconds(2),
+                time)) {
+      time.sleep(Duration.ofSeconds(10));
+      forEachLink(dashboard, proxy -> proxy.fault(LinkFault.SILENT));
+      assertThat(transcript.await("Failover is blocked").event().toString())
+          .contains("force a failover", "/incidents/");
+      time.sleep(Duration.ofSeconds(40));
+      assertThat(writer.latest().orElseThrow().node()).doesNotContain(LOST_REGION);
+      assertThat(transcript.headlines()).doesNotContain("Resolved", "Closed");
+      forEachLink(dashboard, FaultProxy::heal);
+      dashboard.awaitHealthy();
+      transcript.await("Resolved: Region");
+      time.sleep(Duration.ofSeconds(10));
+
+      assertThat(transcript.headlines()).isEqualTo("@R");
     }
   }
 

@@ -6,6 +6,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
+import org.failoverdashboard.alerting.domain.AlertDescriber;
 import org.failoverdashboard.alerting.domain.AlertRules;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param acknowledged null until a user acknowledges the alert
  * @param resolvedAt null while the alert is open
  * @param told the channels that were notified
+ * @param clusters the affected clusters, as last evaluated
+ * @param incident the id of the related incident, if any
+ * @param outcome null while the condition holds, or if an earlier version ended the alert
  */
 public record Alert(
     UUID id,
@@ -34,7 +39,10 @@ public record Alert(
     Instant openedAt,
     @Nullable Acknowledged acknowledged,
     @Nullable Instant resolvedAt,
-    List<DeliveryRecord> told) {
+    List<DeliveryRecord> told,
+    List<AffectedCluster> clusters,
+    @Nullable UUID incident,
+    @Nullable AlertOutcome outcome) {
 
   /** Records which user acknowledged an alert, when and why. */
   public record Acknowledged(String by, Instant at, String reason) {}
@@ -45,6 +53,7 @@ public record Alert(
    * @param notice the id of the notification, which may cover several alerts
    * @param inHand whether the acknowledgment was also sent (PagerDuty only)
    * @param over whether the resolution was also sent
+   * @param withoutWrites the result of {@link #clustersWithoutWrites} at the last notification
    */
   public record DeliveryRecord(
       String channel,
@@ -52,11 +61,45 @@ public record Alert(
       Instant firstAt,
       Instant lastAt,
       @JsonIgnore boolean inHand,
-      boolean over) {}
+      boolean over,
+      @JsonIgnore List<String> withoutWrites) {}
 
   public Alert {
     tags = List.copyOf(tags);
     told = List.copyOf(told);
+    clusters = List.copyOf(clusters);
+  }
+
+  /** Creates an alert without affected clusters, incident or outcome. */
+  public Alert(
+      UUID id,
+      String subject,
+      String kind,
+      Severity severity,
+      String summary,
+      @Nullable String cluster,
+      @Nullable String region,
+      List<String> tags,
+      Instant openedAt,
+      @Nullable Acknowledged acknowledged,
+      @Nullable Instant resolvedAt,
+      List<DeliveryRecord> deliveries) {
+    this(
+        id,
+        subject,
+        kind,
+        severity,
+        summary,
+        cluster,
+        region,
+        tags,
+        openedAt,
+        acknowledged,
+        resolvedAt,
+        deliveries,
+        List.of(),
+        null,
+        null);
   }
 
   /** Returns a key that is unique among open alerts. */
@@ -71,12 +114,97 @@ public record Alert(
     return AlertRules.remedy(kind).orElse(null);
   }
 
+  /** Returns the latest known state, with its effect on writes and data. */
+  @JsonProperty
+  public String description() {
+    return AlertDescriber.describe(this);
+  }
+
   @JsonIgnore
   public boolean isOpen() {
     return resolvedAt == null;
   }
 
-  /** Returns the state of this alert at a time when it was open. */
+  /** Whether the condition held at the last evaluation. */
+  @JsonIgnore
+  public boolean isCurrent() {
+    return isOpen() && outcome == null;
+  }
+
+  @JsonIgnore
+  public boolean hasRecovered() {
+    return !isOpen() && outcome != null && outcome.recovered();
+  }
+
+  public List<String> nodes() {
+    return clusters.stream().flatMap(it -> it.nodes().stream()).toList();
+  }
+
+  public List<String> clustersWithoutWrites() {
+    return clusters.stream()
+        .filter(it -> it.writes().isInterrupted())
+        .map(AffectedCluster::name)
+        .toList();
+  }
+
+  /**
+   * Returns what routes and silences match: this alert, and a shared alert once for each cluster.
+   */
+  public Stream<Alert> perCluster() {
+    return cluster != null
+        ? Stream.of(this)
+        : Stream.concat(
+            Stream.of(this),
+            clusters.stream()
+                .map(it ->
+                    new Alert(
+                        id,
+                        subject,
+                        kind,
+                        severity,
+                        summary,
+                        it.name(),
+                        region,
+                        it.tags(),
+                        openedAt,
+                        acknowledged,
+                        resolvedAt,
+                        told)));
+  }
+
+  /** Returns a copy with the result of a later evaluation. */
+  public Alert withState(
+      String newSummary,
+      List<AffectedCluster> newClusters,
+      @Nullable UUID newIncident,
+      @Nullable AlertOutcome newOutcome) {
+    return new Alert(
+        id,
+        subject,
+        kind,
+        severity,
+        newSummary,
+        cluster,
+        region,
+        tags,
+        openedAt,
+        acknowledged,
+        resolvedAt,
+        told,
+        newClusters,
+        newIncident,
+        newOutcome);
+  }
+
+  public Alert withOutcome(AlertOutcome newOutcome) {
+    return withState(summary, clusters, incident, newOutcome);
+  }
+
+  public Alert withClusters(List<AffectedCluster> newClusters) {
+    return withState(summary, newClusters, incident, outcome);
+  }
+
+  /** Returns the state of this alert at a time when it was open. Earlier effects are not stored. */
   public Alert asOf(Instant time) {
     return new Alert(
         id,
@@ -99,8 +227,12 @@ public record Alert(
                     delivery.firstAt(),
                     delivery.lastAt().isAfter(time) ? delivery.firstAt() : delivery.lastAt(),
                     false,
-                    false))
-            .toList());
+                    false,
+                    List.of()))
+            .toList(),
+        List.of(),
+        incident,
+        null);
   }
 
   /** Returns a copy with the given notification records. */
@@ -117,7 +249,10 @@ public record Alert(
         openedAt,
         acknowledged,
         resolvedAt,
-        newDeliveries);
+        newDeliveries,
+        clusters,
+        incident,
+        outcome);
   }
 
   /** Returns a copy that was resolved at the given time. */
@@ -134,7 +269,10 @@ public record Alert(
         openedAt,
         acknowledged,
         end,
-        told);
+        told,
+        clusters,
+        incident,
+        outcome);
   }
 
   public Optional<DeliveryRecord> deliveryTo(String channel) {

@@ -2,6 +2,7 @@ package org.failoverdashboard.alerting.api;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
 import org.jspecify.annotations.Nullable;
@@ -36,4 +37,7 @@ public interface AlertService {
    *     resolved or this user has already acknowledged it
    */
   Alert acknowledge(UUID id, Actor actor, @Nullable String reason);
+
+  /** Returns the key of the alert that covers each of these open alerts, if one does. */
+  Map<UUID, String> coveringKeys(List<Alert> openAlerts);
 }

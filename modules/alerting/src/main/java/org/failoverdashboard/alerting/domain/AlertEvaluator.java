@@ -4,12 +4,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.api.AlertOutcome;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -27,7 +30,9 @@ public final class AlertEvaluator {
   /** The longest time that a condition must be absent before its alert resolves. */
   private static final Duration MAX_RESOLVE_DELAY = Duration.ofSeconds(10);
 
-  /** No alert resolves this soon after startup, while incidents and probe results still load. */
+  /**
+   * No inherited alert ends this soon after startup, while incidents and probe results still load.
+   */
   private static final Duration WARM_UP_PERIOD = Duration.ofSeconds(30);
 
   /** For this long after an incident is assigned, its new critical alerts are acknowledged too. */
@@ -45,6 +50,9 @@ public final class AlertEvaluator {
   private final List<AlertRule> rules;
   private Map<String, Long> pendingSinceByKey = Map.of();
   private @Nullable Long startedNanos;
+
+  /** The conditions that this instance has observed itself during the warm-up. */
+  private final Set<String> warmUpKeys = new HashSet<>();
 
   public AlertEvaluator(List<AlertRule> rules) {
     this.rules = rules;
@@ -66,27 +74,40 @@ public final class AlertEvaluator {
           .map(alertMatch -> new Found(rule, alertMatch))
           .forEach(it -> matchesByKey.putIfAbsent(it.key(), it));
     }
-    Set<String> matchingKeys = Set.copyOf(matchesByKey.keySet());
+    if (!warmedUp) {
+      warmUpKeys.addAll(matchesByKey.keySet());
+    }
+    AlertRecovery recovery = new AlertRecovery(facts);
+    List<Incident> degradations =
+        facts.network().incidents().stream().filter(Incident::open).toList();
     Map<String, Incident> assignedIncidents = facts.assignedIncidents();
     Map<String, Long> nextPendingSince = new HashMap<>();
     List<AlertChange> changes = new ArrayList<>();
     for (Alert alert : openAlerts) {
       acknowledgment(alert, assignedIncidents.get(alert.cluster())).ifPresent(changes::add);
-      facts.network().incidents().forEach(it -> acknowledgment(alert, it).ifPresent(changes::add));
-      Found ongoingMatch = matchesByKey.remove(alert.key());
-      if (ongoingMatch == null) {
-        if (warmedUp
-            && AlertRules.hasEnoughData(alert, facts)
+      degradations.forEach(it -> acknowledgment(alert, it).ifPresent(changes::add));
+      Found found = matchesByKey.get(alert.key());
+      if (found != null && isNewOccurrence(found.hit(), alert)) {
+        changes.add(
+            new AlertChange.Resolved(
+                recovery
+                    .refresh(alert)
+                    .withOutcome(new AlertOutcome(false, "A newer incident replaces this alert"))));
+      } else if (found != null) {
+        matchesByKey.remove(alert.key());
+        AlertMatch match = found.hit();
+        update(alert, alert.withState(match.summary(), match.clusters(), match.incident(), null))
+            .ifPresent(changes::add);
+      } else if (warmedUp || warmUpKeys.contains(alert.key())) {
+        RecoveryVerdict verdict = recovery.assess(alert);
+        Alert assessed = recovery.refresh(alert).withOutcome(verdict.outcome());
+        if (verdict.ends()
             && hasLasted(
                 RESOLVING + alert.key(), resolveDelay(alert), nextPendingSince, nowNanos)) {
-          changes.add(new AlertChange.Resolved(alert));
+          changes.add(new AlertChange.Resolved(assessed));
         } else {
-          AlertConflicts.supersededSummary(
-                  alert, kind -> matchingKeys.contains(alert.subject() + "/" + kind))
-              .ifPresent(summary -> changes.add(new AlertChange.SummaryChanged(alert, summary)));
+          update(alert, assessed).ifPresent(changes::add);
         }
-      } else if (!ongoingMatch.hit().summary().equals(alert.summary())) {
-        changes.add(new AlertChange.SummaryChanged(alert, ongoingMatch.hit().summary()));
       }
     }
     for (Found newMatch : matchesByKey.values()) {
@@ -103,6 +124,20 @@ public final class AlertEvaluator {
     }
     pendingSinceByKey = nextPendingSince;
     return changes;
+  }
+
+  /** A second failover must notify although the alert of the first is still open. */
+  private static boolean isNewOccurrence(AlertMatch match, Alert alert) {
+    return alert.incident() != null
+        && !alert.incident().equals(match.incident())
+        && match.since() != null
+        && match.since().isAfter(alert.openedAt());
+  }
+
+  private static Optional<AlertChange> update(Alert stored, Alert evaluated) {
+    return stored.equals(evaluated)
+        ? Optional.empty()
+        : Optional.of(new AlertChange.Updated(evaluated));
   }
 
   /** Restarts all delays, because conditions change unseen while another instance is the leader. */
@@ -157,6 +192,8 @@ public final class AlertEvaluator {
   /** Returns the resolve delay, also for alert kinds that this version does not know. */
   private Duration resolveDelay(Alert alert) {
     return findRule(alert.kind())
+        // The nodes of a region return one by one.
+        .filter(rule -> !rule.id().equals(AlertRules.REGION_LOST))
         .map(AlertRule::steady)
         .filter(delay -> delay.compareTo(MAX_RESOLVE_DELAY) < 0)
         .orElse(MAX_RESOLVE_DELAY);
@@ -172,14 +209,34 @@ public final class AlertEvaluator {
      * @param holder the assignee of the related incident, or null
      */
     record Opened(AlertRule kind, AlertMatch hit, @Nullable Assignee holder)
-        implements AlertChange {}
+        implements AlertChange {
+      public Alert toAlert(UUID id, Instant now) {
+        return new Alert(
+            id,
+            hit.subject(),
+            kind.id(),
+            kind.severity(),
+            hit.summary(),
+            hit.cluster(),
+            hit.region(),
+            hit.tags(),
+            now,
+            null,
+            null,
+            List.of(),
+            hit.clusters(),
+            hit.incident(),
+            null);
+      }
+    }
 
     /** The related incident was assigned, which acknowledges the alert. */
     record IncidentAssigned(Alert alert, Assignee holder) implements AlertChange {}
 
-    /** The alert is still open and its summary changed. */
-    record SummaryChanged(Alert alert, String summary) implements AlertChange {}
+    /** The alert is still open and has this new state. */
+    record Updated(Alert alert) implements AlertChange {}
 
+    /** The alert ends. Its outcome says whether a recovery was observed. */
     record Resolved(Alert alert) implements AlertChange {}
   }
 }

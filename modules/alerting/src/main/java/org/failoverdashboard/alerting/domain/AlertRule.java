@@ -3,8 +3,10 @@ package org.failoverdashboard.alerting.domain;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.api.Severity;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +41,9 @@ public record AlertRule(
       @Nullable String region,
       List<String> tags,
       String summary,
-      @Nullable Instant since) {
+      @Nullable Instant since,
+      List<AffectedCluster> clusters,
+      @Nullable UUID incident) {
     /** Creates a match with an unknown start time. */
     public AlertMatch(
         String subject,
@@ -47,7 +51,7 @@ public record AlertRule(
         @Nullable String region,
         List<String> tags,
         String summary) {
-      this(subject, cluster, region, tags, summary, null);
+      this(subject, cluster, region, tags, summary, null, List.of(), null);
     }
 
     /** Creates a match that is not about a cluster. */
@@ -55,8 +59,12 @@ public record AlertRule(
       return new AlertMatch(subject, null, region, List.of(), summary);
     }
 
-    AlertMatch withStartTime(@Nullable Instant startedAt) {
-      return new AlertMatch(subject, cluster, region, tags, summary, startedAt);
+    AlertMatch inIncident(UUID id, @Nullable Instant startedAt) {
+      return new AlertMatch(subject, cluster, region, tags, summary, startedAt, clusters, id);
+    }
+
+    AlertMatch affecting(List<AffectedCluster> affected) {
+      return new AlertMatch(subject, cluster, region, tags, summary, since, affected, incident);
     }
 
     boolean hasLasted(Duration minDuration, Instant now) {

@@ -6,7 +6,6 @@ import static org.failoverdashboard.alerting.domain.AlertConditions.matchFinding
 
 import java.time.Duration;
 import java.util.List;
-import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 
 /** Alerts about WAL that does not reach the archive. */
 final class ArchiveAlerts {
@@ -45,11 +44,4 @@ final class ArchiveAlerts {
               matchFindings("archive-gap-permanent", "archive-gap")));
 
   private ArchiveAlerts() {}
-
-  /** An archiver that could not be inspected has not necessarily recovered. */
-  static boolean isArchiverKnown(ClusterAlertFacts cluster) {
-    return cluster.readiness() != null
-        && (cluster.diagnosis().primaryResponds()
-            || cluster.diagnosis() == Diagnosis.Kind.FOLLOWING);
-  }
 }

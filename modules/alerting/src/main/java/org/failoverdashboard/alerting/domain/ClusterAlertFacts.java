@@ -7,13 +7,18 @@ import static org.failoverdashboard.monitoring.api.views.NodeState.STREAMING;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.TrackedDependent;
 import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param incidents open and recently ended incidents
  * @param usual the primary's baseline latency for this hour; null if unknown
  * @param commit the 75th percentile of the recent commit latency; null if unknown
- * @param unreviewedLosses incidents of any age that await a loss review, newest first
+ * @param unfinished incidents of any age that await protection or a loss review, newest first
  * @param fencingOnTime whether a returned primary that cannot commit is about to be fenced
  */
 public record ClusterAlertFacts(
@@ -33,26 +38,48 @@ public record ClusterAlertFacts(
     List<Incident> incidents,
     @Nullable LatencyBaseline usual,
     @Nullable Duration commit,
-    List<Incident> unreviewedLosses,
-    boolean fencingOnTime) {
-  /** Creates the facts of a cluster without a returned primary. */
+    List<Incident> unfinished,
+    boolean fencingOnTime,
+    List<TrackedDependent> dependents) {
+  /** Creates the facts of a cluster without a returned primary or dependents. */
   public ClusterAlertFacts(
       ClusterView view,
       @Nullable Readiness readiness,
       List<Incident> incidents,
       @Nullable LatencyBaseline usual,
       @Nullable Duration commit,
-      List<Incident> unreviewedLosses) {
-    this(view, readiness, incidents, usual, commit, unreviewedLosses, false);
+      List<Incident> unfinished) {
+    this(view, readiness, incidents, usual, commit, unfinished, false, List.of());
   }
 
   public ClusterAlertFacts {
     incidents = List.copyOf(incidents);
-    unreviewedLosses = List.copyOf(unreviewedLosses);
+    unfinished = List.copyOf(unfinished);
   }
 
   Diagnosis.Kind diagnosis() {
     return view.diagnosis().kind();
+  }
+
+  List<Incident> unreviewedLosses() {
+    return unfinished.stream().filter(Incident::lossUnreviewed).toList();
+  }
+
+  /** May return an incident twice. */
+  Stream<Incident> allIncidents() {
+    return Stream.concat(incidents.stream(), unfinished.stream());
+  }
+
+  Stream<Finding> findings() {
+    return Stream.ofNullable(readiness).flatMap(it -> it.findings().stream());
+  }
+
+  Optional<NodeView> node(@Nullable String name) {
+    return view.nodes().stream().filter(it -> it.name().equals(name)).findFirst();
+  }
+
+  static boolean responds(NodeView node) {
+    return !node.unresponsive() && node.state() != NodeState.UNKNOWN;
   }
 
   Optional<NodeView> primary() {
@@ -75,18 +102,30 @@ public record ClusterAlertFacts(
   }
 
   AlertMatch createMatch(@Nullable String region, String summary) {
-    return new AlertMatch(view.name(), view.name(), region, view.tags(), summary);
+    return createMatch(region, List.of(), summary);
   }
 
-  /** Creates a match in the given node's region. */
+  private AlertMatch createMatch(@Nullable String region, List<String> nodes, String summary) {
+    return new AlertMatch(view.name(), view.name(), region, view.tags(), summary)
+        .affecting(List.of(ClusterImpact.of(this, nodes)));
+  }
+
   AlertMatch createMatchForNode(@Nullable String node, String summary) {
+    return createMatchForNodes(Stream.ofNullable(node).toList(), summary);
+  }
+
+  /** Creates a match in the first node's region. */
+  AlertMatch createMatchForNodes(List<String> nodes, String summary) {
     return createMatch(
-        view.nodes().stream()
-            .filter(nodeView -> nodeView.name().equals(node))
-            .map(NodeView::region)
-            .findFirst()
-            .orElse(null),
+        nodes.stream().findFirst().flatMap(this::node).map(NodeView::region).orElse(null),
+        nodes,
         summary);
+  }
+
+  /** Describes this cluster for an alert about some of its nodes. */
+  AffectedCluster affectedAt(Predicate<NodeView> filter) {
+    return ClusterImpact.of(
+        this, view.nodes().stream().filter(filter).map(NodeView::name).toList());
   }
 
   /** Creates a match that quotes the diagnosis. A leading node name keeps its case. */

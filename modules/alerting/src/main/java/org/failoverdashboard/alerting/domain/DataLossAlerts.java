@@ -11,10 +11,12 @@ import org.failoverdashboard.history.api.incidents.Incident;
 
 /** Keeps an alert open until the data loss of every incident is reviewed. */
 final class DataLossAlerts {
+  static final String LOSS_UNREVIEWED = "loss-unreviewed";
+
   static final List<AlertRule> RULES =
       List.of(
           new AlertRule(
-              "loss-unreviewed",
+              LOSS_UNREVIEWED,
               WARNING,
               NO_DELAY,
               "a failover lost acknowledged commits, or a loss cannot be ruled out",
@@ -36,8 +38,10 @@ final class DataLossAlerts {
             ? "The failover to " + latestLoss.newPrimary()
             : losses.size() + " failovers";
     return Optional.of(
-        cluster.createMatchForNode(
-            latestLoss.oldPrimary(),
-            cause + " may have lost acknowledged commits. Review the loss"));
+        cluster
+            .createMatchForNode(
+                latestLoss.oldPrimary(),
+                cause + " may have lost acknowledged commits. Review the loss")
+            .inIncident(latestLoss.id(), latestLoss.startedAt()));
   }
 }

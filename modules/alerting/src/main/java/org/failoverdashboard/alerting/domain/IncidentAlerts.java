@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -33,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** Alerts about primary failures, failovers and requested operations. */
 public final class IncidentAlerts {
   static final String APPROVAL_PENDING = "approval-waits";
+  static final String FAILOVER = "failover";
 
   private static final DateTimeFormatter DATE_TIME_FORMAT =
       DateTimeFormatter.ofPattern("d MMM HH:mm 'UTC'", Locale.ENGLISH).withZone(ZoneOffset.UTC);
@@ -43,31 +43,28 @@ public final class IncidentAlerts {
   /** Most failovers finish within this time and then raise only a warning. */
   private static final Duration FAILOVER_GRACE_PERIOD = Duration.ofMillis(500);
 
-  /** The region-lost alert covers the failovers of a region that finish within this time. */
-  private static final Duration REGION_FAILOVER_TIME = Duration.ofSeconds(20);
-
   static final List<AlertRule> RULES =
       List.of(
           new AlertRule(
               "primary-lost",
               CRITICAL,
               FAILOVER_GRACE_PERIOD,
-              "a primary failure is confirmed and no node accepts writes; in a lost region, only after 20 s",
+              "a primary failure is confirmed and no node accepts writes",
               "the cluster accepts writes again",
-              "Follow the failover on the cluster page. If it is blocked, the"
-                  + " failover-refused alert gives the reason.",
+              "Follow the failover on the incident page. If it is blocked, the failover-refused alert gives the reason.",
               IncidentAlerts::matchLostPrimaries),
           new AlertRule(
               "failover-refused",
               CRITICAL,
-              NO_DELAY,
+              // Otherwise primary-lost would follow in a second message.
+              FAILOVER_GRACE_PERIOD,
               "a primary has failed and a safety rule blocks the failover",
               "a standby is promoted or the primary returns",
               "Clients cannot write. Check the reason on the cluster page. Restore the"
                   + " primary, or force a failover and accept the possible data loss.",
               matchIncidents(
                   cluster -> !isMonitorOnly(cluster) && !hasTwoPrimaries(cluster),
-                  incident -> incident.state() == Incident.State.BLOCKED && !waitsBriefly(incident),
+                  IncidentAlerts::isBlocked,
                   incident ->
                       "Failover is blocked (%s): %s"
                           .formatted(nextAction(incident), incident.phases().getLast().reason()))),
@@ -106,7 +103,7 @@ public final class IncidentAlerts {
                   + " again on the cluster page.",
               IncidentAlerts::missedSwitchovers),
           new AlertRule(
-              "failover",
+              FAILOVER,
               WARNING,
               NO_DELAY,
               "a standby was promoted after a primary failure",
@@ -121,22 +118,25 @@ public final class IncidentAlerts {
   private IncidentAlerts() {}
 
   private static Stream<AlertMatch> matchLostPrimaries(AlertFacts facts) {
-    Set<String> lostRegions = RegionAlerts.lostRegionCodes(facts);
+
     return matchIncidents(
             cluster -> !hasTwoPrimaries(cluster) && !commitsResumed(cluster),
+            IncidentAlerts::lacksPrimary,
             incident ->
-                isOpen(incident) && lostAt(incident).isPresent() && incident.rtoMs() == null,
-            incident ->
-                "Primary %s has failed and the cluster does not accept writes"
-                        .formatted(incident.oldPrimary())
+                "Primary %s has failed".formatted(incident.oldPrimary())
                     + incident
                         .replayProgress(facts.at())
                         .map(it -> ". The failover is in progress: " + it)
                         .orElse(""))
-        .apply(facts)
-        .filter(match ->
-            !lostRegions.contains(match.region())
-                || match.hasLasted(REGION_FAILOVER_TIME, facts.at()));
+        .apply(facts);
+  }
+
+  static boolean isBlocked(Incident incident) {
+    return incident.state() == Incident.State.BLOCKED && !waitsBriefly(incident);
+  }
+
+  static boolean lacksPrimary(Incident incident) {
+    return isOpen(incident) && lostAt(incident).isPresent() && incident.rtoMs() == null;
   }
 
   /** Split brain also blocks an incident, but clients can write, and it has its own alert. */
@@ -172,10 +172,9 @@ public final class IncidentAlerts {
             .map(incident ->
                 facts
                     .createMatchForNode(incident.oldPrimary(), summarizer.apply(incident))
-                    .withStartTime(lostAt(incident).orElse(null))));
+                    .inIncident(incident.id(), lostAt(incident).orElse(null))));
   }
 
-  /** These alerts have no region, so that a region failure does not suppress them. */
   private static Stream<AlertMatch> matchPendingApprovals(AlertFacts alertFacts) {
     return matchPerCluster(
         alertFacts,
@@ -261,9 +260,16 @@ public final class IncidentAlerts {
     if (lostBytes != null && lostBytes > 0) {
       return "at least " + UnitFormat.bytes(lostBytes) + " may be lost";
     }
-    if (Boolean.FALSE.equals(incident.lossExcluded())) {
-      return "data loss cannot be ruled out";
+    if (isLossless(incident)) {
+      return "no data lost";
     }
-    return lostBytes == null ? "data loss unknown" : "no data lost";
+    return Boolean.FALSE.equals(incident.lossExcluded())
+        ? "data loss cannot be ruled out"
+        : "data loss unknown";
+  }
+
+  static boolean isLossless(Incident incident) {
+    return Objects.equals(incident.rpoBytes(), 0L)
+        && !Boolean.FALSE.equals(incident.lossExcluded());
   }
 }

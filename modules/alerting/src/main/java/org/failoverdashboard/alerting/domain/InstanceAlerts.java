@@ -8,11 +8,8 @@ import static org.failoverdashboard.alerting.domain.AlertRules.DATABASE_UNAVAILA
 
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
-import org.failoverdashboard.common.GroupStatus;
 
 /** Alerts about Failover Dashboard itself and its dependencies. */
 final class InstanceAlerts {
@@ -43,7 +40,13 @@ final class InstanceAlerts {
                                   ? instance.region()
                                   : null,
                               "Failover Dashboard instance %s is unresponsive"
-                                  .formatted(instance.name())))),
+                                      .formatted(instance.name())
+                                  + facts
+                                      .network()
+                                      .group()
+                                      .filter(group -> !group.tolerant())
+                                      .map(group -> ". " + group.summary())
+                                      .orElse("")))),
           new AlertRule(
               "group-at-risk",
               WARNING,
@@ -125,6 +128,15 @@ final class InstanceAlerts {
               // This alert cannot be stored, so a separate notifier sends it from memory.
               _ -> Stream.empty()),
           new AlertRule(
+              AlertRules.FAILOVER_UNAVAILABLE,
+              CRITICAL,
+              LeaderlessAlerts.DELAY,
+              "an instance finds no primary in a cluster, and no leader instance is known",
+              "the cluster has a primary again",
+              "Restore the control database or a member of the group. If you cannot, make sure that the primary and the unreachable instances are stopped, then run the emergency failover. This alert goes to all channels.",
+              // LeaderlessAlerts evaluates this rule, because the alert cannot be stored.
+              _ -> Stream.empty()),
+          new AlertRule(
               "history-not-written",
               WARNING,
               ONE_MINUTE,
@@ -157,15 +169,4 @@ final class InstanceAlerts {
                                   .formatted(channel.name(), channel.trouble())))));
 
   private InstanceAlerts() {}
-
-  /** A lost instance is unregistered after ten minutes, but a group still needs its member. */
-  static boolean isMissingMember(Alert alert, AlertFacts facts) {
-    Predicate<String> isSubject = name -> alert.subject().equals("observer " + name);
-    return facts.observers().stream().noneMatch(it -> isSubject.test(it.name()))
-        && facts.network().group().stream()
-            .map(GroupStatus::members)
-            // A status without members is unknown.
-            .anyMatch(
-                all -> all.isEmpty() || all.stream().anyMatch(it -> isSubject.test(it.name())));
-  }
 }

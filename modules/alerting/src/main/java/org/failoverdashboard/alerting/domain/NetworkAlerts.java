@@ -1,12 +1,16 @@
 package org.failoverdashboard.alerting.domain;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.failover.api.RecordedDegradation;
 import org.failoverdashboard.monitoring.api.links.FaultLocation;
 import org.failoverdashboard.monitoring.api.links.FaultScope;
+import org.failoverdashboard.monitoring.api.views.NodeView;
 
 /** Alerts about a degraded network. A degradation is recorded only once it has lasted. */
 final class NetworkAlerts {
@@ -17,7 +21,7 @@ final class NetworkAlerts {
           rule(
               "region-degraded",
               "probes across all links of a region are slow or fail for about 30 s",
-              "Commits and clients in other regions can be slow. If primaries run there, evacuate the region on its page or with failover evacuate. The preview shows the expected pause.",
+              "Commits and clients in other regions can be slow. If the alert recommends an evacuation, start it on the region page or with failover evacuate. The preview shows the expected pause.",
               FaultScope.REGION),
           rule(
               "link-degraded",
@@ -55,22 +59,33 @@ final class NetworkAlerts {
         facts ->
             facts.network().degradations().stream()
                 .filter(it -> List.of(scopes).contains(it.location().scope()))
-                .map(it -> match(it, facts)));
+                .map(it -> match(it, facts))
+                // The measurements take longer to show that a slow region has failed.
+                .filter(it -> !RegionAlerts.lostRegionCodes(facts).contains(it.region())));
   }
 
   private static AlertMatch match(RecordedDegradation recorded, AlertFacts facts) {
     FaultLocation location = recorded.location();
     String region = location.regions().size() == 1 ? location.regions().getFirst() : null;
-    String summary =
-        recorded.degradation().summary()
-            + (recorded.clusters().isEmpty()
-                ? ""
-                : " Affected clusters: " + AlertConditions.abbreviate(recorded.clusters()));
-    return facts.clusters().stream()
-        .filter(it ->
-            location.scope() == FaultScope.NODE && recorded.clusters().contains(it.view().name()))
-        .findFirst()
-        .map(cluster -> cluster.createMatch(region, summary))
-        .orElseGet(() -> AlertMatch.withoutCluster(location.label(), region, summary));
+
+    String summary = recorded.degradation().summary();
+    Set<String> names = Set.copyOf(recorded.clusters());
+    List<ClusterAlertFacts> clusters =
+        facts.clusters().stream()
+            .filter(it -> names.contains(it.view().name()))
+            .sorted(Comparator.comparing(it -> it.view().name()))
+            .toList();
+    boolean isNode = location.scope() == FaultScope.NODE;
+    Predicate<NodeView> isAffected =
+        node ->
+            isNode
+                ? location.name().endsWith("/" + node.name())
+                : location.regions().contains(node.region());
+    AlertMatch match =
+        (isNode && !clusters.isEmpty()
+                ? clusters.getFirst().createMatch(region, summary)
+                : AlertMatch.withoutCluster(location.label(), region, summary))
+            .affecting(clusters.stream().map(it -> it.affectedAt(isAffected)).toList());
+    return location.scope().opensIncident() ? match.inIncident(recorded.id(), null) : match;
   }
 }

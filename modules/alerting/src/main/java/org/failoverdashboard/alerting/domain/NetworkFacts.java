@@ -21,7 +21,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
  * What the instances know together about the network.
  *
  * @param peerViews the other instances' views of the clusters
- * @param incidents the running incidents of the degradations
+ * @param incidents the running and recent incidents of degradations
  * @param group empty unless the instances form a group
  */
 public record NetworkFacts(
@@ -33,7 +33,7 @@ public record NetworkFacts(
       new NetworkFacts(List.of(), List.of(), List.of(), Optional.empty());
 
   /** An instance renews its views every five seconds. */
-  private static final Duration MAX_VIEW_AGE = Duration.ofSeconds(7);
+  static final Duration MAX_VIEW_AGE = Duration.ofSeconds(7);
 
   /** Whether the region responds to an instance in another region, so that it is not lost. */
   boolean isReachedByPeer(String region, AlertFacts facts) {

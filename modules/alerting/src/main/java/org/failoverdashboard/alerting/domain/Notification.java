@@ -4,6 +4,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
 
@@ -17,14 +19,41 @@ public record Notification(UUID id, Occasion occasion, List<Alert> alerts) {
   /** The reason for sending a notification. */
   public enum Occasion {
     BEGUN,
+    /** Writes have resumed in a cluster, and alerts are still open. */
+    UPDATED,
     STILL_OPEN,
     IN_HAND,
     OVER
   }
 
+  /** The order of kinds with the same severity and effect on writes. Others follow. */
+  private static final List<String> LEADING_KINDS =
+      List.of(
+          PrimaryAlerts.TWO_PRIMARIES,
+          AlertRules.REGION_LOST,
+          AlertRules.FAILOVER_UNAVAILABLE,
+          IncidentAlerts.APPROVAL_PENDING,
+          "primary-lacks-data",
+          "failover-refused",
+          "not-replaced",
+          "primary-lost",
+          RoutingAlerts.CLIENTS_MISROUTED,
+          DependentAlerts.LOCKED_OUT,
+          IncidentAlerts.FAILOVER,
+          DataLossAlerts.LOSS_UNREVIEWED);
+
   private static final Comparator<Alert> BY_URGENCY =
-      Comparator.comparing((Alert alert) -> !isRegionAlert(alert))
+      Comparator.comparing((Alert alert) -> !alert.isOpen())
+          .thenComparing(alert -> alert.outcome() != null && alert.outcome().recovered())
           .thenComparing(Alert::severity)
+          .thenComparing(alert -> alert.clustersWithoutWrites().isEmpty())
+          .thenComparingInt(alert ->
+              LEADING_KINDS.contains(alert.kind())
+                  ? LEADING_KINDS.indexOf(alert.kind())
+                  : LEADING_KINDS.size())
+          .thenComparing(alert ->
+              alert.clusters().stream()
+                  .noneMatch(it -> it.loss() == AffectedCluster.LossState.POSSIBLE))
           .thenComparing(Alert::openedAt)
           .thenComparing(Alert::key);
 
@@ -32,12 +61,35 @@ public record Notification(UUID id, Occasion occasion, List<Alert> alerts) {
     alerts = alerts.stream().sorted(BY_URGENCY).toList();
   }
 
-  private static boolean isRegionAlert(Alert alert) {
-    return alert.kind().equals(AlertRules.REGION_LOST);
+  public Severity severity() {
+    return alerts.getFirst().severity();
   }
 
-  public Severity severity() {
-    return alerts.stream().map(Alert::severity).min(Comparator.naturalOrder()).orElseThrow();
+  /** Whether a recovery was observed for every alert. */
+  boolean isRecovery() {
+    return alerts.stream().allMatch(Alert::hasRecovered);
+  }
+
+  /** Returns the most urgent incident among the clusters of the headline. */
+  Optional<UUID> incident() {
+    return alerts.stream()
+        .filter(this::isInHeadline)
+        .flatMap(it -> Stream.ofNullable(it.incident()))
+        .findFirst();
+  }
+
+  private boolean isStatedByHeadline(Alert alert) {
+    Alert first = alerts.getFirst();
+    return alert.incident() != null
+        && (first.cluster() == null
+            ? isInHeadline(alert)
+            : alert.incident().equals(first.incident()));
+  }
+
+  private boolean isInHeadline(Alert alert) {
+    Alert first = alerts.getFirst();
+    return alert.subject().equals(first.subject())
+        || first.clusters().stream().anyMatch(it -> it.name().equals(alert.cluster()));
   }
 
   public boolean isOver() {
@@ -60,12 +112,20 @@ public record Notification(UUID id, Occasion occasion, List<Alert> alerts) {
           case BEGUN -> severity() == Severity.CRITICAL ? "Critical: " : "Warning: ";
           case STILL_OPEN -> "Still open: ";
           case IN_HAND -> "Acknowledged: ";
-          case OVER -> "Resolved: ";
+          case UPDATED -> "Update: ";
+          case OVER -> isRecovery() ? "Resolved: " : "Closed: ";
         };
     Alert firstAlert = alerts.getFirst();
-    int otherAlertCount = isRegionAlert(firstAlert) ? 0 : alerts.size() - 1;
+    long otherAlertCount =
+        alerts.stream()
+            .skip(1)
+            .filter(it -> it.isOpen() == firstAlert.isOpen() && !isStatedByHeadline(it))
+            .count();
     return titlePrefix
-        + formatSummary(firstAlert)
+        // A channel may have missed the start of an alert, and an open one must name its problem.
+        + (firstAlert.isOpen() || firstAlert.told().isEmpty()
+            ? formatSummary(firstAlert)
+            : withCluster(firstAlert, AlertDescriber.latestState(firstAlert)))
         + (otherAlertCount > 0 ? " (and " + otherAlertCount + " more)" : "");
   }
 
@@ -75,6 +135,10 @@ public record Notification(UUID id, Occasion occasion, List<Alert> alerts) {
   }
 
   static String formatSummary(Alert alert) {
-    return alert.cluster() == null ? alert.summary() : alert.cluster() + ": " + alert.summary();
+    return withCluster(alert, alert.description());
+  }
+
+  private static String withCluster(Alert alert, String text) {
+    return alert.cluster() == null ? text : alert.cluster() + ": " + text;
   }
 }

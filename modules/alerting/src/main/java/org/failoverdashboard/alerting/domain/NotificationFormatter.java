@@ -9,9 +9,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
 
@@ -36,6 +38,7 @@ public record NotificationFormatter(String root) {
 
   private static final String RED = "#c62828";
   private static final String AMBER = "#b26a00";
+  private static final String GRAY = "#616161";
   private static final String GREEN = "#2e7d32";
 
   /**
@@ -56,11 +59,20 @@ public record NotificationFormatter(String root) {
     };
   }
 
-  /** Returns the URL of the cluster page, or of the alerts page. */
+  /** Returns the URL of the incident, the cluster page or the alerts page. */
   public String link(Notification notification) {
     return root.isEmpty()
         ? ""
-        : root + notification.cluster().map(NotificationFormatter::clusterPath).orElse("/alerts");
+        : root
+            + notification
+                .incident()
+                .map(NotificationFormatter::incidentPath)
+                .or(() -> notification.cluster().map(NotificationFormatter::clusterPath))
+                .orElse("/alerts");
+  }
+
+  private static String incidentPath(UUID incident) {
+    return "/incidents/" + incident;
   }
 
   private static String clusterPath(String cluster) {
@@ -73,13 +85,15 @@ public record NotificationFormatter(String root) {
     if (notification.alerts().size() > MAX_LINES) {
       lines.add("and " + (notification.alerts().size() - MAX_LINES) + " more");
     }
-    if (!notification.isOver()) {
-      notification.alerts().stream()
-          .map(Alert::kind)
-          .distinct()
-          .flatMap(kind -> AlertRules.remedy(kind).stream())
-          .limit(3)
-          .forEach(lines::add);
+    notification.alerts().stream()
+        .filter(Alert::isOpen)
+        .map(Alert::kind)
+        .distinct()
+        .flatMap(kind -> AlertRules.remedy(kind).stream())
+        .limit(3)
+        .forEach(lines::add);
+    if (root.isEmpty()) {
+      notification.incident().ifPresent(id -> lines.add("Incident page: " + incidentPath(id)));
     }
     return lines;
   }
@@ -158,12 +172,30 @@ public record NotificationFormatter(String root) {
     return labels;
   }
 
-  private static Map<String, String> annotations(Alert alert) {
-    return Map.of(
-        "summary",
-        Notification.formatSummary(alert),
-        "description",
-        AlertRules.remedy(alert.kind()).orElse(""));
+  private Map<String, String> annotations(Alert alert) {
+    Map<String, String> annotations = new LinkedHashMap<>();
+    annotations.put("summary", Notification.formatSummary(alert));
+    annotations.put("description", AlertRules.remedy(alert.kind()).orElse(""));
+    if (alert.incident() != null) {
+      annotations.put("incident_url", root + incidentPath(alert.incident()));
+    }
+    if (alert.cluster() == null && !alert.clusters().isEmpty()) {
+      annotations.put(
+          "clusters",
+          alert.clusters().stream().map(AffectedCluster::name).collect(Collectors.joining(",")));
+      annotations.put(
+          "tags",
+          alert.clusters().stream()
+              .flatMap(it -> it.tags().stream())
+              .distinct()
+              .sorted()
+              .collect(Collectors.joining(",")));
+    }
+    // The format has only one status for an alert that has ended.
+    if (!alert.isOpen()) {
+      annotations.put("recovered", String.valueOf(alert.hasRecovered()));
+    }
+    return annotations;
   }
 
   private static Map<String, String> commonEntries(List<Map<String, String>> labelSets) {
@@ -181,7 +213,7 @@ public record NotificationFormatter(String root) {
   /** Returns the PagerDuty Events API v2 action. */
   private static String pagerDutyAction(Notification notification) {
     return switch (notification.occasion()) {
-      case BEGUN, STILL_OPEN -> "trigger";
+      case BEGUN, UPDATED, STILL_OPEN -> "trigger";
       case IN_HAND -> "acknowledge";
       case OVER -> "resolve";
     };
@@ -242,7 +274,7 @@ public record NotificationFormatter(String root) {
 
   private static String slackColor(Notification notification) {
     return notification.isOver()
-        ? GREEN
+        ? (notification.isRecovery() ? GREEN : GRAY)
         : notification.severity() == Severity.CRITICAL ? RED : AMBER;
   }
 
@@ -254,7 +286,7 @@ public record NotificationFormatter(String root) {
     card.put("version", "1.2");
     String color =
         notification.isOver()
-            ? "Good"
+            ? (notification.isRecovery() ? "Good" : "Default")
             : notification.severity() == Severity.CRITICAL ? "Attention" : "Warning";
     Map<String, Object> headline =
         richTextBlock(

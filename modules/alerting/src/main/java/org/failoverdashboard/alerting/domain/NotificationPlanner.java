@@ -9,10 +9,12 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.AlertScope;
@@ -44,8 +46,11 @@ public record NotificationPlanner(
   /** The window for grouping alerts into one notification. */
   static final Duration GROUP_WINDOW = Duration.ofSeconds(5);
 
-  /** How long a region failure, or the recovery from it, suppresses other alerts there. */
-  static final Duration SUPPRESSION_PERIOD = Duration.ofMinutes(5);
+  /** How long the end of an alert waits for the next alert of the same outage. */
+  private static final Duration SUCCESSOR_WINDOW = GROUP_WINDOW.multipliedBy(2);
+
+  /** Clusters recover one by one, so their updates are collected for this long. */
+  private static final Duration UPDATE_INTERVAL = Duration.ofSeconds(15);
 
   /** How long node maintenance silences the cluster's warnings. */
   private static final Duration MAINTENANCE_SILENCE = Duration.ofDays(1);
@@ -97,8 +102,7 @@ public record NotificationPlanner(
    *     so that they do not block other alerts
    */
   public List<Notification> due(NotificationChannel channel, Map<UUID, UUID> rejectedAlerts) {
-    List<Alert> newAlerts =
-        alerts.stream().filter(alert -> needsFirstNotification(alert, channel)).toList();
+    List<Alert> newAlerts = findNewAlerts(channel);
     Map<UUID, List<Alert>> deliveredAlerts = findDeliveredAlerts(channel);
     boolean isAlertmanager = channel.type() == ChannelType.ALERTMANAGER;
     List<Alert> allAlerts = new ArrayList<>(newAlerts);
@@ -167,15 +171,58 @@ public record NotificationPlanner(
       Predicate<Alert> groupable) {
     List<Notification> dueNotifications = new ArrayList<>();
     if (newAlerts.stream().anyMatch(alert -> !alert.openedAt().plus(GROUP_WINDOW).isAfter(now))
-        || (hasGroupWindowPassed(channel) && newAlerts.stream().anyMatch(this::isUrgent))) {
+        || (hasGroupWindowPassed(channel)
+            && newAlerts.stream().anyMatch(it -> isUrgent(it) && !awaitsPredecessor(it)))) {
       List<Alert> firingAlerts = withUpcomingAlerts(channel, newAlerts, groupable);
+      UUID id =
+          findPredecessor(channel, deliveredAlerts, firingAlerts)
+              .orElseGet(() -> deriveNotificationId(channel, firingAlerts));
+      List<Alert> endedAlerts = Objects.requireNonNullElse(deliveredAlerts.remove(id), List.of());
       dueNotifications.add(
           new Notification(
-              deriveNotificationId(channel, firingAlerts), occasion(firingAlerts), firingAlerts));
+              id,
+              occasion(firingAlerts),
+              Stream.concat(firingAlerts.stream(), endedAlerts.stream()).toList()));
     }
     deliveredAlerts.forEach((notificationId, groupAlerts) ->
         planFollowUp(channel, notificationId, groupAlerts).ifPresent(dueNotifications::add));
     return dueNotifications;
+  }
+
+  /**
+   * Finds an ended notification that the new alerts continue, so that one message reports both.
+   * This avoids a resolution in the middle of an incident.
+   */
+  private static Optional<UUID> findPredecessor(
+      NotificationChannel channel,
+      Map<UUID, List<Alert>> deliveredAlerts,
+      List<Alert> firingAlerts) {
+    Set<String> subjects =
+        firingAlerts.stream().filter(Alert::isOpen).map(Alert::subject).collect(Collectors.toSet());
+    return deliveredAlerts.entrySet().stream()
+        .filter(group -> group.getValue().stream().noneMatch(Alert::isOpen))
+        .filter(group ->
+            group.getValue().stream()
+                .anyMatch(it -> mayContinue(it, channel) && subjects.contains(it.subject())))
+        .map(Map.Entry::getKey)
+        .findFirst();
+  }
+
+  /**
+   * PagerDuty needs the end of each alert, or it would keep paging with the first one's severity.
+   */
+  private static boolean mayContinue(Alert ended, NotificationChannel channel) {
+    return channel.type() != ChannelType.PAGERDUTY
+        && ended.incident() != null
+        && (ended.severity() == Severity.CRITICAL || !ended.hasRecovered());
+  }
+
+  /** Whether an alert of the same incident is about to end. */
+  private boolean awaitsPredecessor(Alert alert) {
+    return alert.incident() != null
+        && alerts.stream()
+            .anyMatch(it ->
+                it.isOpen() && !it.isCurrent() && Objects.equals(it.incident(), alert.incident()));
   }
 
   /** Adds alerts that are due shortly, so that escalated or suppressed groups stay together. */
@@ -183,10 +230,9 @@ public record NotificationPlanner(
       NotificationChannel channel, List<Alert> newAlerts, Predicate<Alert> groupable) {
     NotificationPlanner upcomingPlanner =
         new NotificationPlanner(alerts, routeTable, silences, doubtful, now.plus(GROUP_WINDOW));
-    return alerts.stream()
-        .filter(groupable)
-        .filter(alert ->
-            newAlerts.contains(alert) || upcomingPlanner.needsFirstNotification(alert, channel))
+    return Stream.concat(
+            newAlerts.stream(), upcomingPlanner.findNewAlerts(channel).stream().filter(groupable))
+        .distinct()
         .toList();
   }
 
@@ -194,7 +240,14 @@ public record NotificationPlanner(
       NotificationChannel channel, UUID notificationId, List<Alert> groupAlerts) {
     List<Alert> openAlerts = groupAlerts.stream().filter(Alert::isOpen).toList();
     if (openAlerts.isEmpty()) {
-      return Optional.of(new Notification(notificationId, Occasion.OVER, groupAlerts));
+      return groupAlerts.stream()
+              .anyMatch(
+                  it -> mayContinue(it, channel) && endTime(it).plus(SUCCESSOR_WINDOW).isAfter(now))
+          ? Optional.empty()
+          : Optional.of(new Notification(notificationId, Occasion.OVER, groupAlerts));
+    }
+    if (groupAlerts.stream().anyMatch(alert -> isUpdateDue(alert, channel))) {
+      return Optional.of(new Notification(notificationId, Occasion.UPDATED, groupAlerts));
     }
     if (openAlerts.stream().allMatch(alert -> alert.acknowledged() != null)) {
       // PagerDuty keeps escalating until it receives the acknowledgment.
@@ -205,11 +258,24 @@ public record NotificationPlanner(
     }
     List<Alert> unacknowledgedAlerts =
         openAlerts.stream()
-            .filter(alert -> alert.acknowledged() == null && !isSilenced(alert))
+            .filter(alert -> alert.acknowledged() == null && !isSilenced(alert, channel))
             .toList();
     return unacknowledgedAlerts.stream().anyMatch(alert -> isReminderDue(alert, channel))
         ? Optional.of(new Notification(notificationId, Occasion.STILL_OPEN, unacknowledgedAlerts))
         : Optional.empty();
+  }
+
+  /** Whether the channel was notified of an outage that has ended, although its alerts have not. */
+  private boolean isUpdateDue(Alert alert, NotificationChannel channel) {
+    Alert.DeliveryRecord delivery = deliveryTo(alert, channel);
+    Instant since = Objects.requireNonNullElse(alert.resolvedAt(), delivery.lastAt());
+    // PagerDuty would not show the update, and it would reopen an incident that a user has closed.
+    return channel.type() != ChannelType.PAGERDUTY
+        && alert.severity() == Severity.CRITICAL
+        && (alert.isCurrent() || !alert.isOpen())
+        && !since.plus(UPDATE_INTERVAL).isAfter(now)
+        && !Set.copyOf(alert.clustersWithoutWrites()).containsAll(delivery.withoutWrites())
+        && !isSilenced(alert, channel);
   }
 
   private static Alert.DeliveryRecord deliveryTo(Alert alert, NotificationChannel channel) {
@@ -223,9 +289,13 @@ public record NotificationPlanner(
   }
 
   private boolean isUrgent(Alert alert) {
-    return alert.isOpen()
+    return alert.isCurrent()
         && AlertRules.URGENT_KINDS.contains(alert.kind())
-        && (alert.region() == null || !doubtful.contains(alert.region()));
+        && !isInFailingRegion(alert);
+  }
+
+  private boolean isInFailingRegion(Alert alert) {
+    return alert.region() != null && doubtful.contains(alert.region());
   }
 
   /** Sends Alertmanager the full set of alerts, on every change and periodically. */
@@ -257,14 +327,40 @@ public record NotificationPlanner(
     return deliveredAlerts;
   }
 
+  private List<Alert> findNewAlerts(NotificationChannel channel) {
+    AlertCoverage coverage =
+        new AlertCoverage(
+            alerts,
+            it -> it.deliveryTo(channel.name()).isPresent() || needsFirstNotification(it, channel),
+            now);
+    List<Alert> unsent = alerts.stream().filter(it -> needsFirstNotification(it, channel)).toList();
+    Predicate<Alert> isUncovered = it -> coverage.causeOf(it).isEmpty() && !awaitsRegionAlert(it);
+    // A message about an incident takes its covered alerts along, or they would follow on their
+    // own.
+    Set<UUID> incidents =
+        unsent.stream()
+            .filter(it -> it.severity() == Severity.CRITICAL && isUncovered.test(it))
+            .flatMap(it -> Stream.ofNullable(it.incident()))
+            .collect(Collectors.toSet());
+    return unsent.stream()
+        .filter(it -> incidents.contains(it.incident()) || isUncovered.test(it))
+        .toList();
+  }
+
+  /** The alert of a region opens a little later than those of its clusters. */
+  private boolean awaitsRegionAlert(Alert alert) {
+    return isInFailingRegion(alert)
+        && AlertCoverage.isSymptomOfLostRegion(alert)
+        && alert.openedAt().plus(GROUP_WINDOW).isAfter(now);
+  }
+
   private boolean needsFirstNotification(Alert alert, NotificationChannel channel) {
     return alert.deliveryTo(channel.name()).isEmpty()
         && alert.acknowledged() == null
-        && (alert.isOpen() || wasMissed(alert, channel))
-        // An alert that resolved before its escalation delay is not escalated.
-        && routeTable.routesTo(alert, channel.name(), endTime(alert))
-        && !isSilenced(alert)
-        && !isSuppressed(alert, channel)
+        && (alert.isOpen()
+            ? alert.outcome() == null || !alert.outcome().recovered()
+            : wasMissed(alert, channel))
+        && routedScopes(alert, channel).anyMatch(it -> !isSilenced(it))
         // A failing channel is not notified of its own failure.
         && !alert.subject().equals("channel " + channel.name());
   }
@@ -278,43 +374,27 @@ public record NotificationPlanner(
   }
 
   private boolean isReminderDue(Alert alert, NotificationChannel channel) {
-    Duration reminderInterval = routeTable.reminderInterval(alert, channel.name());
+    Duration reminderInterval =
+        routedScopes(alert, channel)
+            .map(it -> routeTable.reminderInterval(it, channel.name()))
+            .min(Comparator.naturalOrder())
+            .orElseGet(() -> routeTable.reminderInterval(alert, channel.name()));
     return !deliveryTo(alert, channel).lastAt().plus(reminderInterval).isAfter(now);
+  }
+
+  /** An alert that resolved before its escalation delay is not escalated. */
+  private Stream<Alert> routedScopes(Alert alert, NotificationChannel channel) {
+    return alert.perCluster().filter(it -> routeTable.routesTo(it, channel.name(), endTime(alert)));
+  }
+
+  /** A silence for one cluster does not mute a shared alert for the other clusters. */
+  private boolean isSilenced(Alert alert, NotificationChannel channel) {
+    List<Alert> scopes = routedScopes(alert, channel).toList();
+    return scopes.isEmpty() ? isSilenced(alert) : scopes.stream().allMatch(this::isSilenced);
   }
 
   private boolean isSilenced(Alert alert) {
     return silences.stream().anyMatch(silence -> silence.covers(alert, endTime(alert)));
-  }
-
-  /**
-   * Whether a region failure that this channel is notified of suppresses the alert. Alerts that
-   * stay critical are sent after a delay, and a second writer at once.
-   */
-  private boolean isSuppressed(Alert alert, NotificationChannel channel) {
-    return alert.region() != null
-        && !alert.kind().equals(AlertRules.REGION_LOST)
-        && !alert.kind().equals(PrimaryAlerts.TWO_PRIMARIES)
-        && alerts.stream()
-            .filter(regionAlert -> regionAlert.kind().equals(AlertRules.REGION_LOST))
-            .filter(regionAlert -> alert.region().equals(regionAlert.region()))
-            .filter(regionAlert -> suppresses(regionAlert, alert))
-            .anyMatch(regionAlert ->
-                regionAlert.deliveryTo(channel.name()).isPresent()
-                    || needsFirstNotification(regionAlert, channel));
-  }
-
-  private boolean suppresses(Alert regionAlert, Alert alert) {
-    if (endTime(alert).isBefore(regionAlert.openedAt())
-        || alert.openedAt().isAfter(endTime(regionAlert).plus(SUPPRESSION_PERIOD))) {
-      return false;
-    }
-    if (!alert.isOpen()) {
-      return true;
-    }
-    return regionAlert.isOpen()
-        ? alert.severity() != Severity.CRITICAL
-            || alert.openedAt().plus(SUPPRESSION_PERIOD).isAfter(now)
-        : endTime(regionAlert).plus(SUPPRESSION_PERIOD).isAfter(now);
   }
 
   private Instant endTime(Alert alert) {

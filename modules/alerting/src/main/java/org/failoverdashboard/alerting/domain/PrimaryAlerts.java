@@ -18,7 +18,6 @@ import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.history.api.charts.ChartService.LatencyBaseline;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.jspecify.annotations.Nullable;
@@ -121,7 +120,7 @@ final class PrimaryAlerts {
               "the primary responds within 1 s",
               "Client queries may be slow too. Check the load on the primary's host and"
                   + " the network path to it.",
-              matchSlowness(PrimaryAlerts::matchSlowResponse)),
+              matchClusters(PrimaryAlerts::matchSlowResponse)),
           new AlertRule(
               SLOW_COMMITS,
               WARNING,
@@ -131,7 +130,7 @@ final class PrimaryAlerts {
               "Client writes are slow. Check the primary's disk. With synchronous"
                   + " replication, also check write_lag and flush_lag in pg_stat_replication"
                   + " for a slow network or standby disk.",
-              matchSlowness(PrimaryAlerts::matchSlowCommits)),
+              matchClusters(PrimaryAlerts::matchSlowCommits)),
           new AlertRule(
               SLOWER_THAN_USUAL,
               WARNING,
@@ -142,21 +141,9 @@ final class PrimaryAlerts {
               "Clients may see higher latency. Compare with previous days on the"
                   + " cluster page. Common causes are a new release, a rescheduled job, other"
                   + " load on the host or a network change.",
-              matchSlowness(PrimaryAlerts::matchSlowerThanUsual)));
+              matchClusters(PrimaryAlerts::matchSlowerThanUsual)));
 
   private PrimaryAlerts() {}
-
-  /** The alert of a located network fault states its effect on commits. */
-  static boolean isSlowByNetwork(ClusterAlertFacts cluster) {
-    Degradation degradation = cluster.view().degradation();
-    return degradation != null && degradation.location().scope().opensIncident();
-  }
-
-  private static Function<AlertFacts, Stream<AlertMatch>> matchSlowness(
-      Function<ClusterAlertFacts, Optional<AlertMatch>> matcher) {
-    return matchClusters(
-        cluster -> isSlowByNetwork(cluster) ? Optional.empty() : matcher.apply(cluster));
-  }
 
   private static Function<AlertFacts, Stream<AlertMatch>> matchDiagnosis(
       Predicate<ClusterAlertFacts> condition) {

@@ -6,18 +6,15 @@ import static org.failoverdashboard.alerting.domain.AlertConditions.FIVE_MINUTES
 import static org.failoverdashboard.alerting.domain.AlertConditions.NO_DELAY;
 import static org.failoverdashboard.alerting.domain.AlertConditions.matchClusters;
 import static org.failoverdashboard.alerting.domain.AlertConditions.matchFindings;
-import static org.failoverdashboard.alerting.domain.RegionAlerts.lostRegions;
 import static org.failoverdashboard.alerting.domain.StandbyAlerts.unavailableStandbys;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 
 /** Alerts about problems that would hinder a future failover. */
 final class ReadinessAlerts {
@@ -104,17 +101,5 @@ final class ReadinessAlerts {
                 .findFirst()
                 .map(node -> cluster.createMatch(node.region(), summary))
                 .orElseGet(() -> cluster.createMatch(summary)));
-  }
-
-  /** A finding also disappears while its server cannot be inspected, which proves no recovery. */
-  static boolean isPrimaryInspected(ClusterAlertFacts cluster) {
-    Readiness readiness = cluster.readiness();
-    return readiness != null
-        && (cluster.diagnosis() == Diagnosis.Kind.FOLLOWING
-            || (cluster.diagnosis().primaryResponds()
-                && readiness.unverified().stream()
-                    .noneMatch(it ->
-                        it.check().equals("server-checks")
-                            && Objects.equals(it.node(), readiness.primary()))));
   }
 }

@@ -2,24 +2,32 @@ package org.failoverdashboard.alerting.domain;
 
 import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
 import static org.failoverdashboard.alerting.domain.AlertConditions.NO_DELAY;
-import static org.failoverdashboard.alerting.domain.AlertConditions.abbreviate;
 import static org.failoverdashboard.alerting.domain.AlertRules.REGION_LOST;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.jspecify.annotations.Nullable;
 
 /** Alerts about failures that affect many clusters. */
 public final class RegionAlerts {
+  /** How long a former primary may be stopped for its rejoin. */
+  private static final Duration REJOIN_TIME = Duration.ofMinutes(10);
+
+  /** The same after a failed rejoin, which may mean that its host is lost. */
+  private static final Duration REJOIN_RETRY_TIME = Duration.ofMinutes(1);
 
   static final List<AlertRule> RULES =
       List.of(
@@ -28,11 +36,9 @@ public final class RegionAlerts {
               CRITICAL,
               Duration.ofSeconds(2),
               "no node in a region responds to any instance outside it, while another region does; the region is"
-                  + " not evacuated and has at least two nodes that are not in maintenance",
+                  + " not evacuated and has at least two nodes that are neither in maintenance nor stopped for a rejoin",
               "a node in the region responds",
-              "Check on the overview that each affected cluster has a primary. This"
-                  + " notification covers all of them. Alerts that are still critical after"
-                  + " five minutes are sent separately.",
+              "Open the overview, and start with the clusters that have no writes. Each cluster that needs a decision gets its own alert.",
               RegionAlerts::lostRegions),
           new AlertRule(
               "storm-brake",
@@ -55,30 +61,57 @@ public final class RegionAlerts {
 
   private RegionAlerts() {}
 
-  /** Prevents an instance that has lost contact with all regions from resolving the alert. */
-  static boolean regionResponds(@Nullable String region, AlertFacts facts) {
-    List<NodeView> regionNodes =
-        facts.clusters().stream()
-            .flatMap(cluster -> cluster.view().nodes().stream())
-            .filter(node -> node.region().equals(region))
-            .toList();
-    return regionNodes.isEmpty() || !areUnresponsive(regionNodes);
-  }
-
   /** Reports nothing if no region responds, because this instance is then probably isolated. */
-  static Stream<AlertMatch> lostRegions(AlertFacts facts) {
+  static Set<String> lostRegionCodes(AlertFacts facts) {
     Map<String, List<NodeView>> nodesByRegion =
         groupNodesByRegion(facts.clusters().stream().map(ClusterAlertFacts::view));
     boolean isolated = nodesByRegion.values().stream().allMatch(RegionAlerts::areUnresponsive);
     return nodesByRegion.entrySet().stream()
         .filter(region -> !isolated && !facts.closed().contains(region.getKey()))
-        .filter(region -> nodesInService(region).count() > 1 && areUnresponsive(region.getValue()))
+        .filter(region ->
+            areUnresponsive(region.getValue()) && countFailedNodes(region.getKey(), facts) > 1)
         .filter(region -> !facts.network().isReachedByPeer(region.getKey(), facts))
-        .map(region -> createRegionLostMatch(region.getKey(), facts));
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 
-  static Set<String> lostRegionCodes(AlertFacts facts) {
-    return lostRegions(facts).map(AlertMatch::region).collect(Collectors.toSet());
+  private static Stream<AlertMatch> lostRegions(AlertFacts facts) {
+    return lostRegionCodes(facts).stream()
+        .sorted()
+        .map(region -> createRegionLostMatch(region, facts));
+  }
+
+  /** A node that was stopped on purpose is no evidence against its region. */
+  private static long countFailedNodes(String region, AlertFacts facts) {
+    return facts.clusters().stream()
+        .flatMap(cluster ->
+            cluster.view().nodes().stream()
+                .filter(node ->
+                    node.region().equals(region)
+                        && node.state() != NodeState.MAINTENANCE
+                        && !isRejoining(cluster, node, facts.at())))
+        .count();
+  }
+
+  private static boolean isRejoining(ClusterAlertFacts cluster, NodeView node, Instant now) {
+    Instant respondedAt = node.lastAnswerAt();
+    boolean hasFailed =
+        cluster
+            .findings()
+            .anyMatch(it ->
+                it.check().equals(StandbyAlerts.REJOIN_FAILED) && node.name().equals(it.node()));
+    return respondedAt != null
+        && respondedAt.plus(hasFailed ? REJOIN_RETRY_TIME : REJOIN_TIME).isAfter(now)
+        && cluster
+            .allIncidents()
+            .filter(it ->
+                node.name().equals(it.oldPrimary())
+                    && (it.endedAt() == null || it.awaitingProtection())
+                    && it.reached(IncidentPhase.REJOINED).isEmpty())
+            .anyMatch(it ->
+                it.kind() == Incident.Kind.SWITCHOVER
+                    || it.kind() == Incident.Kind.DRILL
+                    || it.reached(IncidentPhase.PROMOTED).filter(respondedAt::isAfter).isPresent());
   }
 
   /** Returns the regions in which most nodes are unresponsive; the rest may fail shortly. */
@@ -108,17 +141,14 @@ public final class RegionAlerts {
   }
 
   private static AlertMatch createRegionLostMatch(String region, AlertFacts facts) {
-    List<String> clusterNames =
-        facts.clusters().stream()
-            .map(ClusterAlertFacts::view)
-            .filter(view -> view.nodes().stream().anyMatch(node -> node.region().equals(region)))
-            .map(ClusterView::name)
-            .sorted()
-            .toList();
+
     return AlertMatch.withoutCluster(
-        "region " + region,
-        region,
-        "Region %s is unavailable. Affected clusters (%d): %s"
-            .formatted(region, clusterNames.size(), abbreviate(clusterNames)));
+            "region " + region, region, "Region %s is unavailable".formatted(region))
+        .affecting(
+            facts.clusters().stream()
+                .map(cluster -> cluster.affectedAt(node -> node.region().equals(region)))
+                .filter(it -> !it.nodes().isEmpty())
+                .sorted(Comparator.comparing(AffectedCluster::name))
+                .toList());
   }
 }

@@ -80,11 +80,14 @@ final class SlotAlerts {
             : " Also affected: " + AlertConditions.abbreviate(otherNodes) + ".";
     return forecasts.stream()
         .findFirst()
-        .map(first -> cluster.createMatchForNode(first.node(), first.summary() + suffix));
+        .map(first ->
+            cluster.createMatchForNodes(
+                forecasts.stream().map(WalRemovalForecast::node).toList(),
+                first.summary() + suffix));
   }
 
   /** Whether the last readiness check describes the current, responding primary. */
-  static boolean isPrimaryChecked(ClusterAlertFacts cluster) {
+  private static boolean isPrimaryChecked(ClusterAlertFacts cluster) {
     Readiness readiness = cluster.readiness();
     return readiness != null
         && cluster
@@ -101,16 +104,7 @@ final class SlotAlerts {
     return readiness != null
         && isPrimaryChecked(cluster)
         && readiness.retention().stream()
-            .filter(it -> alert.summary().startsWith(it.node() + " "))
+            .filter(it -> alert.nodes().isEmpty() || alert.nodes().contains(it.node()))
             .allMatch(it -> it.streaming() || it.neededFrom() != null || it.loss() != null);
-  }
-
-  static boolean isHolderInspected(Alert alert, ClusterAlertFacts cluster) {
-    Readiness readiness = cluster.readiness();
-    return readiness != null
-        && readiness.unverified().stream()
-            .noneMatch(it ->
-                it.check().equals("server-checks")
-                    && alert.summary().contains(" on " + it.node() + " "));
   }
 }

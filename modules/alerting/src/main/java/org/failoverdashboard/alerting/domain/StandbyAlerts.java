@@ -78,10 +78,10 @@ final class StandbyAlerts {
               REJOIN_FAILED,
               WARNING,
               ONE_MINUTE,
-              "the rejoin command for a node fails, and its region is not lost",
-              "the command succeeds, or the node is streaming or in maintenance",
+              "the rejoin command for a node fails",
+              "the node is streaming or in maintenance",
               "Fix the cause on the node's host, then select Retry now on the cluster page or run failover rejoin.",
-              StandbyAlerts::matchFailedRejoins),
+              matchFindings(REJOIN_FAILED)),
           new AlertRule(
               REBUILD_NEEDED,
               WARNING,
@@ -104,13 +104,6 @@ final class StandbyAlerts {
 
   private StandbyAlerts() {}
 
-  private static Stream<AlertMatch> matchFailedRejoins(AlertFacts facts) {
-    Set<String> lostRegions = RegionAlerts.lostRegionCodes(facts);
-    return matchFindings(REJOIN_FAILED)
-        .apply(facts)
-        .filter(match -> !lostRegions.contains(match.region()));
-  }
-
   private static Optional<AlertMatch> matchNoStandby(ClusterAlertFacts cluster) {
     List<NodeView> standbys = cluster.standbys().toList();
     boolean noneStreaming =
@@ -119,8 +112,8 @@ final class StandbyAlerts {
             && standbys.stream().noneMatch(ClusterAlertFacts::isStreaming);
     return noneStreaming
         ? Optional.of(
-            cluster.createMatchForNode(
-                standbys.getFirst().name(),
+            cluster.createMatchForNodes(
+                standbys.stream().map(NodeView::name).toList(),
                 "No standby is streaming: " + formatNames(standbys) + " unavailable"))
         : Optional.empty();
   }
@@ -137,8 +130,8 @@ final class StandbyAlerts {
     return !unavailableNodes.isEmpty()
             && cluster.standbys().anyMatch(ClusterAlertFacts::isStreaming)
         ? Optional.of(
-            cluster.createMatchForNode(
-                unavailableNodes.getFirst().name(),
+            cluster.createMatchForNodes(
+                unavailableNodes.stream().map(NodeView::name).toList(),
                 "Standby unavailable: " + formatNames(unavailableNodes)))
         : Optional.empty();
   }
@@ -165,17 +158,13 @@ final class StandbyAlerts {
   }
 
   private static String lagSummary(NodeView node) {
-    String lag = summaryPrefix(node) + formatLag(node) + " behind";
+    String lag = "The standby " + node.name() + " is " + formatLag(node) + " behind";
     LagAnalysis analysis = node.lagAnalysis();
     return analysis == null
         ? lag
         : "%s. Cause: %s. %s %s"
             .formatted(
                 lag, analysis.cause().label(), analysis.summary(), analysis.forecast().summary());
-  }
-
-  static String summaryPrefix(NodeView node) {
-    return "The standby " + node.name() + " is ";
   }
 
   private static boolean isFarBehind(NodeView node) {

@@ -24,6 +24,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.ApprovalService;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.DegradationService;
+import org.failoverdashboard.failover.api.DependentService;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.failover.api.MaintenanceJob;
@@ -82,6 +83,7 @@ public class AlertMonitor {
   private DegradationService degradations;
   private PeerViews peerViews;
   private GroupMonitor group;
+  private DependentService dependents;
   private Time time;
   private Map<NodeId, LatencyBaseline> baselines = Map.of();
   private @Nullable Instant baselineHour;
@@ -117,6 +119,7 @@ public class AlertMonitor {
       DegradationService degradations,
       PeerViews peerViews,
       GroupMonitor group,
+      DependentService dependents,
       Time time) {
     this.live = live;
     this.monitoring = monitoring;
@@ -138,6 +141,7 @@ public class AlertMonitor {
     this.degradations = degradations;
     this.peerViews = peerViews;
     this.group = group;
+    this.dependents = dependents;
     this.time = time;
   }
 
@@ -193,9 +197,9 @@ public class AlertMonitor {
     Map<NodeId, LatencyBaseline> baselines = loadBaselines();
     Instant since = time.now().minus(RECENT_WINDOW);
     List<Incident> incidents = incidentService.recent(Integer.MAX_VALUE);
-    Map<String, List<Incident>> unreviewedLosses =
+    Map<String, List<Incident>> unfinished =
         incidents.stream()
-            .filter(Incident::lossUnreviewed)
+            .filter(it -> it.lossUnreviewed() || it.awaitingProtection())
             .collect(Collectors.groupingBy(Incident::cluster));
     Map<String, List<Incident>> incidentsByCluster =
         incidents.stream()
@@ -213,8 +217,9 @@ public class AlertMonitor {
                         : incidentsByCluster.getOrDefault(view.name(), List.of()),
                     view.primary() == null ? null : baselines.get(view.primary()),
                     links.commitLatency(view.id()).orElse(null),
-                    unreviewedLosses.getOrDefault(view.name(), List.of()),
-                    isFencingOnTime(view)))
+                    unfinished.getOrDefault(view.name(), List.of()),
+                    isFencingOnTime(view),
+                    dependents.of(view.id()).entries()))
             .toList(),
         instances,
         circuitBreaker.state().storm(),
@@ -230,9 +235,7 @@ public class AlertMonitor {
         new NetworkFacts(
             degradations.current(),
             peerViews.all(),
-            incidents.stream()
-                .filter(it -> it.degradation() != null && it.endedAt() == null)
-                .toList(),
+            incidents.stream().filter(it -> it.degradation() != null).toList(),
             group.status()));
   }
 

@@ -1,5 +1,8 @@
 package org.failoverdashboard.alerting.internal;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -11,7 +14,9 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.api.AlertOutcome;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.common.postgres.Sql;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +43,7 @@ final class AlertRows {
 
   private static final String DELIVERIES_SQL =
       """
-      select alert_id, alert_channel.name, notice, first_at, last_at, in_hand, over
+      select alert_id, alert_channel.name, notice, first_at, last_at, in_hand, over, without_writes
         from alert_told join alert_channel on alert_channel.id = channel_id
        where alert_id = any (?) order by first_at, name\
       """;
@@ -46,17 +51,30 @@ final class AlertRows {
   private static final String SELECT_SQL =
       """
       select id, subject, kind, severity, summary, cluster, region, tags, opened_at,
-             acknowledged_at, acknowledged_by, acknowledged_reason, resolved_at
+             acknowledged_at, acknowledged_by, acknowledged_reason, resolved_at,
+             clusters, incident, recovered, outcome
         from alert
       """;
 
   /** On conflict, another instance has already opened the alert and recorded its event. */
   private static final String INSERT_SQL =
       """
-      insert into alert (id, subject, kind, severity, summary, cluster, region, tags, opened_at)
-      values (?, ?, ?, ?, ?, ?, ?, ?, ?)
+      insert into alert (id, subject, kind, severity, summary, cluster, region, tags, opened_at,
+                         clusters, incident)
+      values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?::jsonb, ?)
       on conflict (subject, kind) where resolved_at is null do nothing\
       """;
+
+  private static final String SAVE_SQL =
+      """
+      update alert set summary = ?, clusters = ?::jsonb, incident = ?, recovered = ?, outcome = ?,
+                       resolved_at = ?
+       where id = ? and resolved_at is null\
+      """;
+
+  /** Tolerates the fields of a newer version during a rolling upgrade. */
+  private static final JsonMapper JSON =
+      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
   private AlertRows() {}
 
@@ -90,7 +108,8 @@ final class AlertRows {
         Sql.instant(row, "first_at"),
         Sql.instant(row, "last_at"),
         row.getBoolean("in_hand"),
-        row.getBoolean("over"));
+        row.getBoolean("over"),
+        List.of((String[]) row.getArray("without_writes").getArray()));
   }
 
   /** Returns the alerts that were not already open. */
@@ -109,12 +128,32 @@ final class AlertRows {
               alert.cluster(),
               alert.region(),
               alert.tags().toArray(String[]::new),
-              alert.openedAt()
+              alert.openedAt(),
+              JSON.valueToTree(alert.clusters()).toString(),
+              alert.incident()
+            });
+  }
+
+  /** Stores the result of an evaluation, and returns the alerts that were still open. */
+  static List<Alert> save(Connection connection, List<Alert> alerts) throws SQLException {
+    return update(
+        connection,
+        SAVE_SQL,
+        alerts,
+        alert ->
+            new @Nullable Object[] {
+              alert.summary(),
+              JSON.valueToTree(alert.clusters()).toString(),
+              alert.incident(),
+              alert.outcome() == null ? null : alert.outcome().recovered(),
+              alert.outcome() == null ? null : alert.outcome().summary(),
+              alert.resolvedAt(),
+              alert.id()
             });
   }
 
   /** Runs a statement for all items in one batch, and returns those that changed a row. */
-  static <T> List<T> update(
+  private static <T> List<T> update(
       Connection connection, String sql, List<T> items, Function<T, @Nullable Object[]> parameters)
       throws SQLException {
     int[] counts = Sql.updateAll(connection, sql, items.stream().map(parameters).toList());
@@ -125,6 +164,7 @@ final class AlertRows {
   }
 
   private static Alert parseAlert(ResultSet row) throws SQLException {
+    String outcome = row.getString("outcome");
     Instant acknowledgedAt = Sql.instantOrNull(row, "acknowledged_at");
     return new Alert(
         row.getObject("id", UUID.class),
@@ -143,6 +183,17 @@ final class AlertRows {
                 acknowledgedAt,
                 row.getString("acknowledged_reason")),
         Sql.instantOrNull(row, "resolved_at"),
-        List.of());
+        List.of(),
+        parseClusters(row.getString("clusters")),
+        row.getObject("incident", UUID.class),
+        outcome == null ? null : new AlertOutcome(row.getBoolean("recovered"), outcome));
+  }
+
+  private static List<AffectedCluster> parseClusters(String json) throws SQLException {
+    try {
+      return List.of(JSON.readValue(json, AffectedCluster[].class));
+    } catch (JsonProcessingException e) {
+      throw new SQLException("The column alert.clusters has an unknown format", e);
+    }
   }
 }

@@ -9,6 +9,7 @@ import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.tasks.PeriodicTask;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 
 /** Periodically evaluates alerts and starts the delivery of notifications. */
 @ApplicationScoped
@@ -18,6 +19,7 @@ class AlertTask {
   @Inject private NotificationDispatcher notificationDispatcher;
   @Inject private ControlDatabaseOutageNotifier outageNotifier;
   @Inject private ControlDatabase database;
+  @Inject private LiveClusterViews live;
   @Inject private Time time;
   private final AlertEvaluationSchedule schedule = new AlertEvaluationSchedule();
 
@@ -25,6 +27,14 @@ class AlertTask {
   PeriodicTask task() {
     return new PeriodicTask("evaluate-alerts", Duration.ofMillis(200), this::evaluateAlerts)
         .when(() -> database.migrated() && schedule.isDue(monitor.isUrgent(), time.nanoTime()));
+  }
+
+  @Produces
+  PeriodicTask outageTask() {
+    return new PeriodicTask(
+            "report-outages", Duration.ofSeconds(1), () -> outageNotifier.report(live.clusters()))
+        .when(database::migrated)
+        .triggeredBy(PeriodicTask.Trigger.VIRTUAL_THREAD);
   }
 
   private void evaluateAlerts() {

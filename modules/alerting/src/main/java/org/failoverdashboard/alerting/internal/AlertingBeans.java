@@ -11,6 +11,7 @@ import java.util.concurrent.ThreadFactory;
 import javax.net.ssl.SSLContext;
 import org.failoverdashboard.alerting.api.AlertService;
 import org.failoverdashboard.alerting.domain.AlertRules;
+import org.failoverdashboard.alerting.domain.LeaderlessAlerts;
 import org.failoverdashboard.alerting.domain.NotificationFormatter;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.network.OutboundHttp;
@@ -18,7 +19,9 @@ import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.InstanceRegistry;
+import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.history.api.incidents.IncidentNoteService;
 import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
@@ -78,6 +81,8 @@ class AlertingBeans {
   ControlDatabaseOutageNotifier outageNotifier(
       StoredChannels channels,
       StoredAlerts alerts,
+      @Setting.Value(Setting.INSTANCE) String instanceName,
+      ReadinessService readiness,
       InstanceRegistry instanceRegistry,
       PeerViews peerViews,
       NotificationSender sender,
@@ -92,12 +97,11 @@ class AlertingBeans {
           }
           return channels.targets(leader);
         },
-        alerts::lastKnownOpen,
+        new UnstoredAlerts(alerts::lastKnownOpen, sender, threads, idGenerator, time),
+        new LeaderlessAlerts(
+            instanceName, id -> readiness.latest(id).filter(Readiness::watchedOnly).isPresent()),
         instanceRegistry,
         peerViews,
-        sender,
-        threads,
-        idGenerator,
         time);
   }
 }

@@ -46,12 +46,13 @@ final class ChannelRows {
 
   private static final String RECORD_DELIVERY_SQL =
       """
-      insert into alert_told (alert_id, channel_id, notice, first_at, last_at, in_hand, over)
-      select alert.id, channel.id, ?, ?, ?, ?, ?
+      insert into alert_told (alert_id, channel_id, notice, first_at, last_at, in_hand, over,
+                              without_writes)
+      select alert.id, channel.id, ?, ?, ?, ?, ?, ?
         from alert, alert_channel channel where alert.id = ? and channel.id = ?
       on conflict (alert_id, channel_id) do update
         set notice = excluded.notice, last_at = excluded.last_at, in_hand = excluded.in_hand,
-            over = excluded.over\
+            over = excluded.over, without_writes = excluded.without_writes\
       """;
 
   /** Counts an undecryptable target as two failures, so that its alert opens immediately. */
@@ -206,6 +207,7 @@ final class ChannelRows {
                   now,
                   acknowledged,
                   resolved.test(alert),
+                  alert.clustersWithoutWrites().toArray(String[]::new),
                   alert.id(),
                   channel.id()
                 })

@@ -1,33 +1,23 @@
 package org.failoverdashboard.alerting.internal;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadFactory;
+import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.failoverdashboard.alerting.api.Alert;
-import org.failoverdashboard.alerting.api.ChannelType;
-import org.failoverdashboard.alerting.api.Severity;
+import org.failoverdashboard.alerting.api.AlertOutcome;
+import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.alerting.domain.AlertRules;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
-import org.failoverdashboard.alerting.domain.Notification;
-import org.failoverdashboard.alerting.internal.NotificationSender.DeliveryResult;
+import org.failoverdashboard.alerting.domain.LeaderlessAlerts;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.SqlErrors;
-import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.monitoring.api.sharing.PeerViews;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,14 +26,13 @@ import org.jspecify.annotations.Nullable;
  * with the leader, because a duplicate is better than no notification.
  *
  * <p>Any other failure that prevents the evaluation of alerts is sent the same way, as a stalled
- * task.
+ * task. So is a cluster that has no primary while there is no leader.
  */
 final class ControlDatabaseOutageNotifier {
-  private static final Logger LOG = System.getLogger(ControlDatabaseOutageNotifier.class.getName());
   private static final Duration ONE_MINUTE = Duration.ofMinutes(1);
 
-  /** How long the resolution is retried. */
-  private static final Duration MAX_RESOLUTION_DELAY = Duration.ofDays(1);
+  /** A channel that is newer than this may miss an outage. */
+  private static final Duration CHANNEL_REFRESH = Duration.ofSeconds(10);
 
   /** How long other instances wait for the last leader to notify. */
   private static final Duration FOLLOWER_ALERT_DELAY = Duration.ofMinutes(3);
@@ -51,21 +40,12 @@ final class ControlDatabaseOutageNotifier {
   /** Leadership can expire shortly before the outage is detected. */
   private static final Duration RECENT_WINDOW = Duration.ofSeconds(15);
 
-  /** A channel that was notified of an outage but not yet of its end. */
-  private record NotifiedChannel(String channel, Notification begun) {}
-
   private final Function<Boolean, Map<String, ChannelTarget>> channels;
-  private final Supplier<List<Alert>> openAlerts;
+  private final UnstoredAlerts alerts;
+  private final LeaderlessAlerts leaderless;
   private final InstanceRegistry instanceRegistry;
   private final PeerViews peerViews;
-  private final NotificationSender sender;
-  private final ThreadFactory threads;
-  private final IdGenerator idGenerator;
   private final Time time;
-
-  /** The channels as last read from the control database. */
-  private Map<String, ChannelTarget> targetsByChannel = Map.of();
-
   private @Nullable Long targetsReadNanos;
   private @Nullable Long lastLeaderNanos;
 
@@ -73,75 +53,72 @@ final class ControlDatabaseOutageNotifier {
   private @Nullable String leaderName;
 
   private @Nullable Long outageStartNanos;
-  private @Nullable Long lastAttemptNanos;
-  private final Map<String, Notification> notificationsByKind = new HashMap<>();
-  private @Nullable Instant recoveredAt;
-  private @Nullable Long resolutionAttemptNanos;
-  private final Set<NotifiedChannel> notified = ConcurrentHashMap.newKeySet();
 
   /**
    * @param channels loads the targets by channel name, given whether this instance is the leader
-   * @param openAlerts supplies the last known open alerts
    */
   ControlDatabaseOutageNotifier(
       Function<Boolean, Map<String, ChannelTarget>> channels,
-      Supplier<List<Alert>> openAlerts,
+      UnstoredAlerts alerts,
+      LeaderlessAlerts leaderless,
       InstanceRegistry instanceRegistry,
       PeerViews peerViews,
-      NotificationSender sender,
-      ThreadFactory threads,
-      IdGenerator idGenerator,
       Time time) {
     this.channels = channels;
-    this.openAlerts = openAlerts;
+    this.alerts = alerts;
+    this.leaderless = leaderless;
     this.instanceRegistry = instanceRegistry;
     this.peerViews = peerViews;
-    this.sender = sender;
-    this.threads = threads;
-    this.idGenerator = idGenerator;
     this.time = time;
   }
 
-  /** Records that the control database is available. */
+  /** Runs on its own thread, because the others may be waiting for the control database. */
+  void report(List<ClusterView> clusters) {
+    leaderless
+        .evaluate(clusters, instanceRegistry.all(), peerViews.all(), time.nanoTime())
+        .forEach(match -> alerts.open(AlertRules.FAILOVER_UNAVAILABLE, match));
+    alerts.end(
+        AlertRules.FAILOVER_UNAVAILABLE,
+        name ->
+            clusters.stream()
+                .filter(it -> it.name().equals(name))
+                .findFirst()
+                .map(LeaderlessAlerts::recovery)
+                .orElseGet(() ->
+                    Optional.of(new AlertOutcome(false, "The cluster is no longer monitored"))));
+    alerts.deliver();
+  }
+
+  /**
+   * Records that an evaluation did not fail. Only a leader proves that the database accepts writes.
+   */
   void onAvailable(boolean isLeader) {
-    if (!notificationsByKind.isEmpty()) {
-      recoveredAt = time.now();
-      resolutionAttemptNanos = null;
+    Optional<RunningInstance> leader =
+        instanceRegistry.all().stream().filter(RunningInstance::leads).findFirst();
+    if (leader.isEmpty()) {
+      onUnavailable("No instance holds the leader lease in the control database.");
+    } else {
+      leaderName = leader.get().name();
+      outageStartNanos = null;
+      alerts.end(
+          AlertRules.DATABASE_UNAVAILABLE,
+          _ -> Optional.of(new AlertOutcome(true, "The control database is available again")));
+      alerts.end(
+          AlertRules.TASK_STALLED,
+          _ ->
+              Optional.of(
+                  new AlertOutcome(
+                      isLeader,
+                      isLeader
+                          ? "Alerts are evaluated again"
+                          : "Another instance has become the leader")));
     }
-    notificationsByKind.clear();
-    outageStartNanos = null;
-    lastAttemptNanos = null;
-    sendResolution();
     if (isLeader) {
       lastLeaderNanos = time.nanoTime();
     }
-    instanceRegistry.all().stream()
-        .filter(RunningInstance::leads)
-        .forEach(instance -> leaderName = instance.name());
-    if (hasElapsed(targetsReadNanos, ONE_MINUTE)) {
-      targetsByChannel = channels.apply(isLeader);
+    if (hasElapsed(targetsReadNanos, CHANNEL_REFRESH)) {
+      alerts.setTargets(channels.apply(isLeader));
       targetsReadNanos = time.nanoTime();
-    }
-  }
-
-  /** Retries the resolution until each channel accepts it, so that paging stops. */
-  private void sendResolution() {
-    Instant end = recoveredAt;
-    if (end == null || notified.isEmpty() || !hasElapsed(resolutionAttemptNanos, ONE_MINUTE)) {
-      return;
-    }
-    resolutionAttemptNanos = time.nanoTime();
-    if (!end.plus(MAX_RESOLUTION_DELAY).isAfter(time.now())) {
-      notified.clear();
-    }
-    for (NotifiedChannel notifiedChannel : notified) {
-      List<Alert> resolvedAlerts =
-          notifiedChannel.begun().alerts().stream().map(alert -> alert.endedAt(end)).toList();
-      sendNotification(
-          notifiedChannel.channel(),
-          new Notification(
-              notifiedChannel.begun().id(), Notification.Occasion.OVER, resolvedAlerts),
-          () -> notified.remove(notifiedChannel));
     }
   }
 
@@ -190,94 +167,17 @@ final class ControlDatabaseOutageNotifier {
     boolean wasLeader =
         lastLeaderNanos != null && outageStartNanos - lastLeaderNanos < RECENT_WINDOW.toNanos();
     if (!hasElapsed(outageStartNanos, wasLeader ? ONE_MINUTE : FOLLOWER_ALERT_DELAY)
-        || !hasElapsed(lastAttemptNanos, ONE_MINUTE)
         || (!wasLeader && isLeaderAlive())) {
       return;
     }
-    lastAttemptNanos = time.nanoTime();
-    Notification outageNotification =
-        notificationsByKind.computeIfAbsent(
-            kind,
-            _ ->
-                new Notification(
-                    idGenerator.next(),
-                    Notification.Occasion.BEGUN,
-                    List.of(createAlert(kind, summary.apply(wasLeader)))));
-    targetsByChannel.forEach((channel, target) -> {
-      NotifiedChannel notifiedChannel = new NotifiedChannel(channel, outageNotification);
-      boolean isAlertmanager = target.type() == ChannelType.ALERTMANAGER;
-      if (isAlertmanager || !notified.contains(notifiedChannel)) {
-        sendNotification(
-            channel,
-            isAlertmanager ? withOpenAlerts(outageNotification, channel) : outageNotification,
-            () -> notified.add(notifiedChannel));
-      }
-    });
+    alerts.open(kind, new AlertMatch("fleet", null, null, List.of(), summary.apply(wasLeader)));
   }
 
   private boolean isLeaderAlive() {
     return peerViews.all().stream().anyMatch(peerView -> peerView.observer().equals(leaderName));
   }
 
-  /**
-   * Adds the other open alerts, because Alertmanager resolves alerts that are not resent and
-   * regular delivery has stopped.
-   */
-  private Notification withOpenAlerts(Notification outageNotification, String channel) {
-    Stream<Alert> otherAlerts =
-        openAlerts.get().stream()
-            .filter(alert ->
-                alert
-                    .deliveryTo(channel)
-                    .filter(deliveryRecord -> !deliveryRecord.over())
-                    .isPresent());
-    return new Notification(
-        outageNotification.id(),
-        outageNotification.occasion(),
-        Stream.concat(outageNotification.alerts().stream(), otherAlerts).toList());
-  }
-
   private boolean hasElapsed(@Nullable Long since, Duration duration) {
     return since == null || time.nanoTime() - since >= duration.toNanos();
-  }
-
-  private Alert createAlert(String kind, String summary) {
-    return new Alert(
-        idGenerator.next(),
-        "fleet",
-        kind,
-        Severity.CRITICAL,
-        summary,
-        null,
-        null,
-        List.of(),
-        time.now(),
-        null,
-        null,
-        List.of());
-  }
-
-  private void sendNotification(String channel, Notification message, Runnable onAccepted) {
-    ChannelTarget target = targetsByChannel.get(channel);
-    if (target == null) {
-      return;
-    }
-    threads
-        .newThread(() -> {
-          try {
-            if (sender.send(message, target, channel) instanceof DeliveryResult.Delivered) {
-              onAccepted.run();
-            } else {
-              LOG.log(
-                  Level.WARNING,
-                  "Delivery to channel {0} failed for notification: {1}",
-                  channel,
-                  message.headline());
-            }
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-        })
-        .start();
   }
 }

@@ -366,7 +366,9 @@ final class NotificationDispatcher {
     boolean hasNewAlerts =
         notification.alerts().stream()
             .anyMatch(alert -> alert.deliveryTo(channel.name()).isEmpty());
-    if (hasNewAlerts || notification.isOver()) {
+    if (hasNewAlerts
+        || notification.isOver()
+        || notification.occasion() == Notification.Occasion.UPDATED) {
       events.append(
           connection,
           "alert.told",

@@ -18,10 +18,9 @@ import java.util.function.Supplier;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.AlertService;
 import org.failoverdashboard.alerting.api.AlertSilence;
+import org.failoverdashboard.alerting.domain.AlertCoverage;
 import org.failoverdashboard.alerting.domain.AlertEvaluator;
 import org.failoverdashboard.alerting.domain.AlertEvaluator.AlertChange;
-import org.failoverdashboard.alerting.domain.AlertResolutions;
-import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 import org.failoverdashboard.alerting.domain.NotificationPlanner;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
@@ -37,11 +36,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores alerts in the control database. Each change and its event share one transaction. */
 final class StoredAlerts implements AlertService {
-  private static final String UPDATE_SUMMARY_SQL = "update alert set summary = ? where id = ?";
-
-  private static final String RESOLVE_SQL =
-      "update alert set resolved_at = ? where id = ? and resolved_at is null";
-
   /** The latest acknowledgment wins, so that an alert can be handed over. */
   private static final String ACKNOWLEDGE_SQL =
       """
@@ -103,6 +97,15 @@ final class StoredAlerts implements AlertService {
   /** Returns the last known open alerts, for use while the control database is unavailable. */
   List<Alert> lastKnownOpen() {
     return lastKnownOpen;
+  }
+
+  @Override
+  public Map<UUID, String> coveringKeys(List<Alert> openAlerts) {
+    AlertCoverage coverage = new AlertCoverage(openAlerts, _ -> true, time.now());
+    Map<UUID, String> keys = new HashMap<>();
+    openAlerts.forEach(
+        alert -> coverage.causeOf(alert).ifPresent(cause -> keys.put(alert.id(), cause.key())));
+    return keys;
   }
 
   @Override
@@ -182,20 +185,23 @@ final class StoredAlerts implements AlertService {
         acknowledgeFor(connection, assigned.alert(), assigned.holder().by(), now)
             .ifPresent(newEvents::add);
       }
-      AlertRows.update(
+      AlertRows.save(
           connection,
-          UPDATE_SUMMARY_SQL,
-          ofType(changes, AlertChange.SummaryChanged.class),
-          it -> new @Nullable Object[] {it.summary(), it.alert().id()});
-      AlertRows.update(
+          ofType(changes, AlertChange.Updated.class).stream()
+              .map(AlertChange.Updated::alert)
+              .toList());
+      AlertRows.save(
               connection,
-              RESOLVE_SQL,
-              ofType(changes, AlertChange.Resolved.class),
-              it -> new @Nullable Object[] {now, it.alert().id()})
+              ofType(changes, AlertChange.Resolved.class).stream()
+                  .map(it -> it.alert().endedAt(now))
+                  .toList())
           .forEach(it ->
               newEvents.add(
                   events.create(
-                      it.alert(), "alert.resolved", actor, AlertResolutions.describe(it.alert()))));
+                      it,
+                      "alert.resolved",
+                      actor,
+                      it.outcome() == null ? "The alert has ended" : it.outcome().summary())));
       newEvents.addAll(openAll(connection, ofType(changes, AlertChange.Opened.class), actor, now));
       extendMaintenanceSilences(connection, maintenanceSilences, changes, now);
       if (!changes.isEmpty()) {
@@ -218,21 +224,7 @@ final class StoredAlerts implements AlertService {
     List<Alert> alerts = new ArrayList<>();
     Map<UUID, Actor> assignees = new HashMap<>();
     for (AlertChange.Opened change : changes) {
-      AlertMatch match = change.hit();
-      Alert alert =
-          new Alert(
-              idGenerator.next(),
-              match.subject(),
-              change.kind().id(),
-              change.kind().severity(),
-              match.summary(),
-              match.cluster(),
-              match.region(),
-              match.tags(),
-              now,
-              null,
-              null,
-              List.of());
+      Alert alert = change.toAlert(idGenerator.next(), now);
       alerts.add(alert);
       if (change.holder() != null
           && !AlertEvaluator.needsOwnAcknowledgment(alert.severity(), now, change.holder())) {
@@ -241,7 +233,7 @@ final class StoredAlerts implements AlertService {
     }
     List<DomainEvent> newEvents = new ArrayList<>();
     for (Alert alert : AlertRows.insert(connection, alerts)) {
-      newEvents.add(events.create(alert, "alert.opened", actor, alert.summary()));
+      newEvents.add(events.create(alert, "alert.opened", actor, alert.description()));
       Actor assignee = assignees.get(alert.id());
       if (assignee != null) {
         acknowledgeFor(connection, alert, assignee, now).ifPresent(newEvents::add);

@@ -319,7 +319,8 @@ final class StoredChannels implements ChannelService {
     return transactions.run(connection -> {
       List<String> names = rows.names(connection);
       AlertRouter alertRouter = AlertRouter.among(Set.copyOf(names), rows.routes(connection));
-      if (row.id().equals(AlertRules.DATABASE_UNAVAILABLE)) {
+      if (row.id().equals(AlertRules.DATABASE_UNAVAILABLE)
+          || row.id().equals(AlertRules.FAILOVER_UNAVAILABLE)) {
         // Routes cannot be read during a control database outage.
         return names.stream().map(name -> new AlertRecipient(name, 0)).toList();
       }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
-import org.failoverdashboard.alerting.domain.AlertEvaluator.AlertChange;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.Readiness;
@@ -66,12 +65,10 @@ class AlertConflictsTest {
     Alert slowCommitsAlert = Fleets.alert("orders", "slow-commits", Severity.WARNING, 0);
     AlertFacts stalledFacts = Fleets.facts(cluster(Kind.COMMITS_STALLED));
 
-    assertThat(
-            new AlertEvaluator(AlertRules.RULES)
-                .evaluate(stalledFacts, List.of(slowCommitsAlert), 0))
-        .containsExactly(
-            new AlertChange.SummaryChanged(
-                slowCommitsAlert, "Previously: " + slowCommitsAlert.summary()));
+    RecoveryVerdict verdict = new AlertRecovery(stalledFacts).assess(slowCommitsAlert);
+    assertThat(verdict.ends()).isFalse();
+    assertThat(slowCommitsAlert.withOutcome(verdict.outcome()).description())
+        .isEqualTo("The cluster has not recovered. Previously: It is so.");
   }
 
   private static ClusterAlertFacts cluster(Kind diagnosis) {

@@ -39,7 +39,7 @@ class AlertDocumentTest {
     return """
     ### %s
 
-    Severity: **%s**. Opens when %s%s. Resolves when %s.
+    Severity: **%s**. Opens when %s%s. Ends when %s.%s
 
     %s
     """
@@ -49,6 +49,7 @@ class AlertDocumentTest {
             kind.when(),
             formatDelay(kind.steady()),
             kind.until(),
+            formatCauses(kind),
             kind.remedy());
   }
 
@@ -62,5 +63,18 @@ class AlertDocumentTest {
     return delay.toSeconds() < 60
         ? " (after " + delay.toSeconds() + " s)"
         : " (after " + delay.toMinutes() + " min)";
+  }
+
+  private static String formatCauses(AlertRule kind) {
+    String causes =
+        AlertCoverage.RULES.stream()
+            .filter(it -> it.symptoms().contains(kind.id()))
+            .map(it ->
+                "`"
+                    + it.cause()
+                    + "`"
+                    + (it.limit() == null ? "" : formatDelay(it.limit()).replace("after", "for")))
+            .collect(Collectors.joining(" or "));
+    return causes.isEmpty() ? "" : " Covered by " + causes + ".";
   }
 }

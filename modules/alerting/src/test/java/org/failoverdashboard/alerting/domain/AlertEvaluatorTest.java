@@ -122,7 +122,8 @@ class AlertEvaluatorTest {
 
     assertThat(evaluateChanges(newEvaluator, factsWithReadiness(null), refusedAlert, 0)).isEmpty();
     assertThat(evaluateChanges(newEvaluator, factsWithReadiness(null), refusedAlert, 29)).isEmpty();
-    assertThat(evaluateChanges(newEvaluator, factsWithReadiness(null), refusedAlert, 30))
+    assertThat(evaluateChanges(newEvaluator, factsWithReadiness(null), refusedAlert, 30)).isEmpty();
+    assertThat(evaluateChanges(newEvaluator, factsWithReadiness(null), refusedAlert, 31))
         .hasSize(1);
   }
 
@@ -288,9 +289,12 @@ class AlertEvaluatorTest {
   void followUpAlertsGoToIncidentAssignee() {
     Assignee ann = new Assignee(Actor.person("ann"), Fleets.START_TIME);
 
-    assertThat(new AlertEvaluator(AlertRules.RULES).evaluate(factsWithAssignee(ann), List.of(), 0))
+    AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
+    evaluator.evaluate(factsWithAssignee(ann), List.of(), 0);
+    assertThat(
+            evaluator.evaluate(factsWithAssignee(ann), List.of(), Duration.ofSeconds(1).toNanos()))
         .filteredOn(AlertChange.Opened.class::isInstance)
-        .hasSize(1)
+        .hasSize(2)
         .allMatch(change -> ann.equals(((AlertChange.Opened) change).holder()));
   }
 
@@ -336,7 +340,8 @@ class AlertEvaluatorTest {
 
   private static List<AlertChange> evaluateChanges(
       AlertEvaluator evaluator, AlertFacts facts, Alert openAlert, long second) {
-    return evaluator.evaluate(facts, List.of(openAlert), Duration.ofSeconds(second).toNanos());
+    return withoutOutcomes(
+        evaluator.evaluate(facts, List.of(openAlert), Duration.ofSeconds(second).toNanos()));
   }
 
   @Test
@@ -344,12 +349,12 @@ class AlertEvaluatorTest {
     openAlerts.add(alert("slow"));
     matches.add(AlertMatch.withoutCluster("orders", null, "slower"));
 
-    assertThat(evaluateAt(0))
-        .containsExactly(new AlertChange.SummaryChanged(openAlerts.getFirst(), "slower"));
+    assertThat(evaluateAt(0)).containsExactly(new AlertChange.Updated(alert("slower")));
   }
 
   private List<AlertChange> evaluateAt(long second) {
-    return evaluator.evaluate(Fleets.facts(), openAlerts, Duration.ofSeconds(second).toNanos());
+    return withoutOutcomes(
+        evaluator.evaluate(Fleets.facts(), openAlerts, Duration.ofSeconds(second).toNanos()));
   }
 
   private static Alert alert(String summary) {
@@ -370,5 +375,16 @@ class AlertEvaluatorTest {
         null,
         null,
         List.of());
+  }
+
+  /** {@link AlertRecoveryTest} checks the outcomes. */
+  private static List<AlertChange> withoutOutcomes(List<AlertChange> changes) {
+    return changes.stream()
+        .filter(it -> !(it instanceof AlertChange.Updated(Alert alert) && alert.outcome() != null))
+        .map(it ->
+            it instanceof AlertChange.Resolved(Alert alert)
+                ? new AlertChange.Resolved(withSummary(alert, alert.summary()))
+                : it)
+        .toList();
   }
 }

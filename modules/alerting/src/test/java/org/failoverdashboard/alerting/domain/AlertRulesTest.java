@@ -117,9 +117,7 @@ class AlertRulesTest {
             facts(
                 withIncidents(
                     deadCluster, incident("orders", Incident.State.RUNNING, null, CONFIRMED))),
-            Map.of(
-                "orders/primary-lost",
-                "Primary orders-1 has failed and the cluster does not accept writes")),
+            Map.of("orders/primary-lost", "Primary orders-1 has failed")),
         new Case(
             "the failover waits for the replay of detached standbys",
             facts(
@@ -129,7 +127,7 @@ class AlertRulesTest {
                     incidentAwaitingReplay())),
             Map.of(
                 "orders/primary-lost",
-                "Primary orders-1 has failed and the cluster does not accept writes. The failover is in progress: orders-2 has 2 GB left")),
+                "Primary orders-1 has failed. The failover is in progress: orders-2 has 2 GB left")),
         new Case(
             "nobody may take over",
             facts(
@@ -138,7 +136,7 @@ class AlertRulesTest {
                     incident("orders", Incident.State.BLOCKED, null, CONFIRMED, BLOCKED))),
             Map.of(
                 "orders/primary-lost",
-                "Primary orders-1 has failed and the cluster does not accept writes",
+                "Primary orders-1 has failed",
                 "orders/failover-refused",
                 "Failover is blocked (operator action required): loss is not allowed")),
         new Case(
@@ -330,7 +328,7 @@ class AlertRulesTest {
                 "orders/no-standby",
                 "No standby is streaming: orders-2 unavailable",
                 "region b/region-lost",
-                "Region b is unavailable. Affected clusters (2): billing, orders")),
+                "Region b is unavailable")),
         new Case(
             "a region is lost, and on one of its servers somebody works",
             facts(
@@ -343,7 +341,7 @@ class AlertRulesTest {
                 "orders/no-standby",
                 "No standby is streaming: orders-2 unavailable",
                 "region b/region-lost",
-                "Region b is unavailable. Affected clusters (3): billing, mail, orders")),
+                "Region b is unavailable")),
         new Case(
             "somebody works on all but one server of a region",
             facts(
@@ -452,11 +450,12 @@ class AlertRulesTest {
     assertThat(AlertScopeValidator.kind("approval-waits").hits().apply(facts))
         .containsExactly(
             new AlertMatch(
-                "orders",
-                "orders",
-                null,
-                List.of("team:shop"),
-                "ann requested a failover that can lose data. A second user must approve it by 20 Dec 03:10 UTC: 2.0 kB may be lost"));
+                    "orders",
+                    "orders",
+                    null,
+                    List.of("team:shop"),
+                    "ann requested a failover that can lose data. A second user must approve it by 20 Dec 03:10 UTC: 2.0 kB may be lost")
+                .affecting(List.of(ClusterImpact.of(facts.clusters().getFirst(), List.of()))));
     assertThat(AlertRules.URGENT_KINDS).contains("approval-waits");
   }
 
@@ -596,9 +595,9 @@ class AlertRulesTest {
     ClusterAlertFacts failed =
         cluster("orders", Diagnosis.Kind.PRIMARY_DEAD, NodeState.DOWN, NodeState.STREAMING);
 
-    assertThat(AlertRules.hasEnoughData(alert, facts(HEALTHY_CLUSTER))).isFalse();
-    assertThat(AlertRules.hasEnoughData(alert, facts(withFindings(failed)))).isFalse();
-    assertThat(AlertRules.hasEnoughData(alert, facts(withFindings()))).isTrue();
+    assertThat(new AlertRecovery(facts(HEALTHY_CLUSTER)).assess(alert).ends()).isFalse();
+    assertThat(new AlertRecovery(facts(withFindings(failed))).assess(alert).ends()).isFalse();
+    assertThat(new AlertRecovery(facts(withFindings())).assess(alert).ends()).isTrue();
   }
 
   private static ClusterAlertFacts withFindings(Finding... findings) {

@@ -80,6 +80,11 @@ public final class Fleets {
     return cluster(name, Diagnosis.Kind.HEALTHY, NodeState.PRIMARY, NodeState.STREAMING).view();
   }
 
+  public static ClusterView viewWithoutPrimary(String name) {
+    return cluster(name, Diagnosis.Kind.PRIMARY_DEAD, NodeState.DOWN, NodeState.DISCONNECTED)
+        .view();
+  }
+
   static ClusterAlertFacts withIncidents(ClusterAlertFacts cluster, Incident... incidents) {
     return new ClusterAlertFacts(
         cluster.view(), cluster.readiness(), List.of(incidents), null, null, List.of());

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.api.AlertOutcome;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.domain.AlertEvaluator.AlertChange;
 import org.failoverdashboard.common.GroupStatus;
@@ -39,7 +40,12 @@ class GroupAlertsTest {
 
     assertThat(changesAfterAMinute(open))
         .filteredOn(AlertChange.Resolved.class::isInstance)
-        .containsExactly(new AlertChange.Resolved(removed));
+        .containsExactly(
+            new AlertChange.Resolved(
+                removed.withOutcome(
+                    new AlertOutcome(
+                        false,
+                        "Failover Dashboard instance removed has not returned, and is no longer tracked"))));
   }
 
   private List<AlertChange> changesAfterAMinute(List<Alert> open) {

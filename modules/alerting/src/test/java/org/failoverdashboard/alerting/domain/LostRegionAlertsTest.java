@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 
 class LostRegionAlertsTest {
   @Test
-  void failoversInALostRegionAlertOnlyWhenTheyOverrun() {
-    assertThat(kinds(5, failingOver("orders"), failingOver("mail"))).containsExactly("region-lost");
-    assertThat(kinds(20, failingOver("orders"), failingOver("mail"))).contains("primary-lost");
+  void lostRegionHidesNoCondition() {
+    assertThat(kinds(5, failingOver("orders"), failingOver("mail")))
+        .containsExactly("primary-lost", "region-lost");
     assertThat(kinds(5, failingOver("orders"))).containsExactly("primary-lost");
   }
 
@@ -28,7 +28,7 @@ class LostRegionAlertsTest {
             kinds(
                 0,
                 new ClusterAlertFacts(
-                    cluster.view(), null, List.of(), null, null, List.of(), true)))
+                    cluster.view(), null, List.of(), null, null, List.of(), true, List.of())))
         .isEmpty();
   }
 

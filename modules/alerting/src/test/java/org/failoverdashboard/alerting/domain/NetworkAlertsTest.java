@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class NetworkAlertsTest {
   @Test
-  void degradedRegionIsOneAlertThatReplacesSlowCommits() {
+  void degradedRegionKeepsTheAlertsOfItsClusters() {
     Degradation degradation =
         new Degradation(FaultLocation.region("a"), "Slow.", "Slow commits.", "Evacuate a.");
     var network =
@@ -43,7 +43,7 @@ class NetworkAlertsTest {
                 "c",
                 Fleets.view("mail").with(degradation),
                 Fleets.view("orders").with(degradation)))
-        .containsExactly("region a/region-degraded");
+        .containsExactly("mail/slow-commits", "orders/slow-commits", "region a/region-degraded");
   }
 
   @Test

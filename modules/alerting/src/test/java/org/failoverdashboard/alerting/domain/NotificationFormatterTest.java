@@ -60,7 +60,7 @@ class NotificationFormatterTest {
     JsonNode first = attachment.path("content").path("body").path(0);
     assertThat(first.path("type").asText()).isEqualTo("RichTextBlock");
     assertThat(first.path("inlines").path(0).path("text").asText())
-        .isEqualTo("Resolved: orders: " + SUMMARY);
+        .isEqualTo("Closed: orders: " + SUMMARY);
   }
 
   @Test

@@ -118,31 +118,6 @@ class NotificationPlannerTest {
   }
 
   @Test
-  void lostRegionWithTwelveClustersSendsOneMessage() {
-    IntStream.range(0, 12)
-        .mapToObj(i -> alert("cluster-" + i, "primary-lost", CRITICAL, 0))
-        .forEach(alerts::add);
-    Alert region = alert("region a", AlertRules.REGION_LOST, CRITICAL, 2);
-    alerts.add(region);
-    IntStream.range(0, 12)
-        .mapToObj(i -> alert("cluster-" + i, "no-standby", CRITICAL, 62))
-        .forEach(alerts::add);
-    IntStream.range(0, 12)
-        .mapToObj(i -> alert("cluster-" + i, "not-ready", WARNING, 280))
-        .forEach(alerts::add);
-
-    assertThat(deliverBetween(0, 290)).containsExactly("BEGUN region a");
-    List.copyOf(alerts).stream()
-        .filter(alert -> !alert.subject().equals("cluster-7"))
-        .forEach(alert -> resolve(alert, 291));
-
-    assertThat(deliverBetween(291, 400)).containsExactly("OVER region a");
-    // What stays critical comes through.
-    assertThat(deliverBetween(401, 900)).containsExactly("BEGUN cluster-7 cluster-7 cluster-7");
-  }
-
-  /** It has no cluster, and so none of the tags by which a team gets its alerts. */
-  @Test
   void lostRegionSuppressesClusterAlertsOnlyOnNotifiedChannels() {
     routes.add(
         new AlertRoute(
@@ -479,7 +454,7 @@ class NotificationPlannerTest {
         alert.withDeliveries(
             List.of(
                 new Alert.DeliveryRecord(
-                    "here", notification.id(), first, now, acknowledged, resolved))));
+                    "here", notification.id(), first, now, acknowledged, resolved, List.of()))));
   }
 
   private void resolve(Alert alert, int second) {

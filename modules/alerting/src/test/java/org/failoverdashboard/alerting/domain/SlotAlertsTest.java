@@ -102,7 +102,7 @@ class SlotAlertsTest {
             null,
             List.of());
 
-    assertThat(AlertRules.hasEnoughData(alert, facts(retention, NodeState.DOWN, 0, 0, 0)))
+    assertThat(new AlertRecovery(facts(retention, NodeState.DOWN, 0, 0, 0)).assess(alert).ends())
         .isFalse();
   }
 

@@ -18,9 +18,11 @@ import java.util.function.Supplier;
 import org.failoverdashboard.alerting.api.ChannelService;
 import org.failoverdashboard.alerting.domain.ClusterAlertFacts;
 import org.failoverdashboard.alerting.domain.Fleets;
+import org.failoverdashboard.core.api.ClusterDependents;
 import org.failoverdashboard.failover.api.ApprovalService;
 import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.CircuitBreakerState;
+import org.failoverdashboard.failover.api.DependentService;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RegionMoveService;
@@ -80,6 +82,7 @@ class AlertMonitorTest {
             List::of,
             List::of,
             Optional::empty,
+            stub(DependentService.class, () -> ClusterDependents.NONE),
             time);
 
     for (int hour = 0; hour < 2; hour++) {

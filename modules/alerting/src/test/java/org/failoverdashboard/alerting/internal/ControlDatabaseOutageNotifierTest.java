@@ -17,6 +17,7 @@ import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Fleets;
+import org.failoverdashboard.alerting.domain.LeaderlessAlerts;
 import org.failoverdashboard.alerting.domain.NotificationFormatter;
 import org.failoverdashboard.common.network.OutboundHttp;
 import org.failoverdashboard.common.network.TrustedCertificates;
@@ -25,6 +26,7 @@ import org.failoverdashboard.failover.api.RunningInstance;
 import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.sharing.PeerView;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,25 +41,31 @@ class ControlDatabaseOutageNotifierTest {
   private final ManualTime time = new ManualTime();
   private final List<Alert> openAlerts = new ArrayList<>();
   private final List<PeerView> peerViews = new ArrayList<>();
+  private List<RunningInstance> instances = List.of(leaderInstance("two"));
+  private List<ClusterView> clusters = List.of();
+  private long lastId;
   private ChannelType type = ChannelType.WEBHOOK;
   private final ControlDatabaseOutageNotifier notifier =
       new ControlDatabaseOutageNotifier(
           _ -> Map.of("here", new ChannelTarget(type, receiver.address(), "", "", "", List.of())),
-          () -> openAlerts,
-          () -> List.of(leaderInstance("two")),
-          () -> peerViews,
-          new NotificationSender(
-              new NotificationFormatter(""),
-              new JsonMapper(),
-              TrustedCertificates.sslContext(Optional.empty(), ""),
-              OutboundHttp.DEFAULT,
+          new UnstoredAlerts(
+              () -> openAlerts,
+              new NotificationSender(
+                  new NotificationFormatter(""),
+                  new JsonMapper(),
+                  TrustedCertificates.sslContext(Optional.empty(), ""),
+                  OutboundHttp.DEFAULT,
+                  time),
+              task -> {
+                Thread thread = Thread.ofVirtual().unstarted(task);
+                senderThreads.add(thread);
+                return thread;
+              },
+              () -> new UUID(0, ++lastId),
               time),
-          task -> {
-            Thread thread = Thread.ofVirtual().unstarted(task);
-            senderThreads.add(thread);
-            return thread;
-          },
-          () -> new UUID(0, time.now().getEpochSecond()),
+          new LeaderlessAlerts("three", _ -> false),
+          () -> instances,
+          () -> peerViews,
           time);
 
   @AfterEach
@@ -86,7 +94,7 @@ class ControlDatabaseOutageNotifierTest {
     Alert undeliveredAlert = Fleets.alert("mail", "lag", Severity.WARNING, 0);
     DeliveryRecord deliveryRecord =
         new DeliveryRecord(
-            "here", new UUID(0, 1), Fleets.START_TIME, Fleets.START_TIME, false, false);
+            "here", new UUID(0, 1), Fleets.START_TIME, Fleets.START_TIME, false, false, List.of());
     openAlerts.add(undeliveredAlert);
     openAlerts.add(
         Fleets.alert("orders", "lag", Severity.WARNING, 0).withDeliveries(List.of(deliveryRecord)));
@@ -95,6 +103,7 @@ class ControlDatabaseOutageNotifierTest {
     assertThat(simulateOutage(301)).hasSize(5);
     String expectedEnd = time.now().plusSeconds(240).toString();
     assertThat(lastEndTimes()).containsExactly("fleet " + expectedEnd, "orders " + expectedEnd);
+    time.pass(Duration.ofSeconds(1));
     notifier.onAvailable(false);
     assertThat(receivedStatuses()).hasSize(6);
     assertThat(lastEndTimes()).containsExactly("fleet " + time.now());
@@ -124,6 +133,7 @@ class ControlDatabaseOutageNotifierTest {
     notifier.onFailure(failure);
     time.pass(Duration.ofMinutes(1));
     notifier.onFailure(failure);
+    time.pass(Duration.ofSeconds(5));
 
     assertThat(receivedStatuses()).containsExactly("firing");
     assertThat(receiver.acceptedBodies().getLast().toString())
@@ -138,8 +148,8 @@ class ControlDatabaseOutageNotifierTest {
     receiver.enqueueStatus(503);
     notifier.onAvailable(true);
 
-    assertThat(simulateOutage(100)).isEmpty();
-    assertThat(simulateOutage(60)).containsExactly("firing");
+    assertThat(simulateOutage(62)).isEmpty();
+    assertThat(simulateOutage(10)).containsExactly("firing");
   }
 
   @Test
@@ -178,6 +188,66 @@ class ControlDatabaseOutageNotifierTest {
     assertThat(simulateOutage(120)).containsExactly("firing");
   }
 
+  @Test
+  void transcriptWithTwoMembersLost() throws InterruptedException {
+    loseLeaderAndPrimary();
+    assertThat(simulateOutage(16)).containsExactly("firing");
+    simulateOutage(300);
+    instances = List.of(leaderInstance("two"));
+    notifier.onAvailable(false);
+    receivedStatuses();
+    clusters = List.of(Fleets.view("orders"), Fleets.view("billing"));
+    receivedStatuses();
+    assertThat(receiver.acceptedBodies())
+        .map(it -> it.at("/commonAnnotations/summary").asText())
+        .containsExactly(
+            "Critical: orders: No primary. Writes are down, unless instance three is isolated. No failover starts without the control database. On three, run: sudo failover emergency-failover orders --dry-run",
+            "Critical: This instance cannot reach the control database or the leader instance. Failover may be impossible. "
+                + OUTAGE_REASON,
+            "Resolved: The control database is available again",
+            "Resolved: orders: orders-1 is the primary. Writes work.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "one, HEALTHY, 1, 0",
+    "one, HEALTHY, 10, 1",
+    "two, PRIMARY_DEAD, 1, 0",
+    "two, UNKNOWN, 1, 1",
+    "one, PRIMARY_DEAD, 1, 1"
+  })
+  void defersOnlyToTheLastLeaderOrToAPeerThatReachesThePrimary(
+      String peer, Diagnosis.Kind diagnosis, int ageSeconds, int messages)
+      throws InterruptedException {
+    loseLeaderAndPrimary();
+    peerViews.add(
+        new PeerView(
+            peer,
+            clusters.getFirst().id(),
+            "orders",
+            1,
+            diagnosis,
+            "",
+            List.of(),
+            Duration.ofSeconds(ageSeconds)));
+    assertThat(simulateOutage(60)).hasSize(messages);
+  }
+
+  @Test
+  void changeOfLeaderIsNoEmergency() throws InterruptedException {
+    loseLeaderAndPrimary();
+    simulateOutage(14);
+    instances = List.of(leaderInstance("one"));
+    assertThat(simulateOutage(60)).isEmpty();
+  }
+
+  private void loseLeaderAndPrimary() {
+    notifier.onAvailable(false);
+    notifier.report(clusters);
+    instances = List.of();
+    clusters = List.of(Fleets.viewWithoutPrimary("orders"), Fleets.view("billing"));
+  }
+
   private static RunningInstance leaderInstance(String name) {
     return new RunningInstance(
         name, new UUID(0, 2), false, Fleets.START_TIME, Duration.ZERO, true, null, false, null);
@@ -205,6 +275,7 @@ class ControlDatabaseOutageNotifierTest {
   }
 
   private List<String> receivedStatuses() throws InterruptedException {
+    notifier.report(clusters);
     for (Thread thread : senderThreads) {
       thread.join();
     }

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
+import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.api.AlertOutcome;
 import org.failoverdashboard.alerting.domain.AlertEvaluator.AlertChange;
 import org.failoverdashboard.alerting.domain.AlertRule;
 import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
@@ -100,10 +102,23 @@ class StoredAlertsIT {
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("ann already acknowledged");
 
-    alerts.applyChanges(
-        List.of(new AlertChange.SummaryChanged(alert, "8 min behind")), INSTANCE_ACTOR);
-    alerts.applyChanges(List.of(new AlertChange.Resolved(alert)), INSTANCE_ACTOR);
-    alerts.applyChanges(List.of(new AlertChange.Resolved(alert)), INSTANCE_ACTOR);
+    var cluster =
+        new AffectedCluster(
+            "orders",
+            List.of("team:shop"),
+            List.of("orders-2"),
+            AffectedCluster.WriteState.WORKING,
+            AffectedCluster.LossState.POSSIBLE);
+    Alert updated =
+        acknowledgedAlert.withState(
+            "8 min behind",
+            List.of(cluster),
+            new UUID(0, 9),
+            new AlertOutcome(false, "orders-2 is in maintenance"));
+    alerts.applyChanges(List.of(new AlertChange.Updated(updated)), INSTANCE_ACTOR);
+    assertThat(alerts.open()).containsExactly(updated);
+    alerts.applyChanges(List.of(new AlertChange.Resolved(updated)), INSTANCE_ACTOR);
+    alerts.applyChanges(List.of(new AlertChange.Resolved(updated)), INSTANCE_ACTOR);
 
     assertThat(alerts.open()).isEmpty();
     assertThat(single(alerts.resolved(10)).summary()).isEqualTo("8 min behind");

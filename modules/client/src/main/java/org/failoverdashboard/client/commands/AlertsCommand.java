@@ -36,7 +36,12 @@ final class AlertsCommand extends ViewCommand {
     view.path("open")
         .forEach(alert ->
             addRow(table, alert, alert.hasNonNull("acknowledged") ? "acknowledged" : "open"));
-    view.path("ended").forEach(alert -> addRow(table, alert, "resolved"));
+    view.path("ended")
+        .forEach(alert ->
+            addRow(
+                table,
+                alert,
+                alert.at("/outcome/recovered").asBoolean(true) ? "resolved" : "closed"));
     return table.orElse("No open alerts.");
   }
 
@@ -47,7 +52,8 @@ final class AlertsCommand extends ViewCommand {
         label(alert, "severity"),
         state,
         text(alert, "cluster"),
-        text(alert, "summary"));
+        // An earlier server sends no description.
+        text(alert, alert.has("description") ? "description" : "summary"));
   }
 
   @Command(name = "acknowledge", aliases = "ack", description = "Acknowledge an open alert.")

@@ -1,0 +1,142 @@
+package org.failoverdashboard.alerting.domain;
+
+import static org.failoverdashboard.alerting.domain.RecoveryVerdict.closed;
+import static org.failoverdashboard.alerting.domain.RecoveryVerdict.recovered;
+import static org.failoverdashboard.alerting.domain.RecoveryVerdict.unconfirmed;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.common.GroupStatus;
+import org.failoverdashboard.failover.api.RunningInstance;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks for evidence of recovery. A condition also disappears when its subject fails completely, is
+ * removed or is no longer measured, so its absence alone resolves no alert.
+ */
+final class AlertRecovery {
+  static final RecoveryVerdict UNKNOWN_KIND = closed("This version cannot evaluate the alert");
+
+  private final AlertFacts facts;
+  private final Map<String, ClusterAlertFacts> clustersByName = new HashMap<>();
+
+  AlertRecovery(AlertFacts facts) {
+    this.facts = facts;
+    facts.clusters().forEach(it -> clustersByName.put(it.view().name(), it));
+  }
+
+  /** Returns the alert with the current state of its clusters. */
+  Alert refresh(Alert alert) {
+    return alert.withClusters(
+        alert.clusters().stream()
+            .flatMap(affected ->
+                Stream.ofNullable(clustersByName.get(affected.name()))
+                    .map(it -> ClusterImpact.of(it, affected.nodes())))
+            .toList());
+  }
+
+  RecoveryVerdict assess(Alert alert) {
+    return switch (alert.kind()) {
+      case AlertRules.REGION_LOST -> region(alert.region());
+      case "region-degraded", "link-degraded", "node-degraded", "network-degraded" ->
+          degradation(alert);
+      case InstanceAlerts.INSTANCE_LOST, "instance-stalled" -> instance(alert);
+      case "group-at-risk" ->
+          facts.network().group().isPresent()
+              ? recovered("The group survives the loss of any one member")
+              : closed("The leader instance is not in a group");
+      case "not-told" -> channel(alert);
+      case "storm-brake" -> closed("The mass-failover circuit breaker is released");
+      case AlertRules.TASK_STALLED -> recovered("The leader instance runs its periodic tasks");
+      case "redis-away" -> recovered("Redis is available");
+      case "history-not-written" -> recovered("History is being written again");
+      case "deleted-cluster-polled" -> recovered("No load balancer polls the " + alert.subject());
+      default -> cluster(alert);
+    };
+  }
+
+  private RecoveryVerdict cluster(Alert alert) {
+    if (alert.cluster() == null) {
+      return UNKNOWN_KIND;
+    }
+    ClusterAlertFacts cluster = clustersByName.get(alert.cluster());
+    return cluster == null
+        ? closed("The cluster is no longer monitored")
+        : new ClusterRecovery(alert, cluster, facts).assess();
+  }
+
+  private RecoveryVerdict region(@Nullable String region) {
+    List<NodeView> nodes =
+        facts.clusters().stream()
+            .flatMap(it -> it.view().nodes().stream())
+            .filter(it -> it.region().equals(region))
+            .toList();
+    if (nodes.isEmpty()) {
+      return closed("Region %s no longer has any nodes".formatted(region));
+    }
+    long responding = nodes.stream().filter(ClusterAlertFacts::responds).count();
+    return responding == 0
+        ? unconfirmed("No node in region %s responds to the leader instance".formatted(region))
+        : recovered(
+            "Region %s responds again, with %d of %d nodes"
+                .formatted(region, responding, nodes.size()));
+  }
+
+  private RecoveryVerdict degradation(Alert alert) {
+    if (RegionAlerts.lostRegionCodes(facts).contains(alert.region())) {
+      return closed("Region %s no longer responds".formatted(alert.region()));
+    }
+    Incident.State state =
+        facts.network().incidents().stream()
+            .filter(it -> it.id().equals(alert.incident()))
+            .map(Incident::state)
+            .findFirst()
+            .orElse(Incident.State.CLOSED);
+    String subject = alert.cluster() == null ? alert.subject() : "the node";
+    return switch (state) {
+      case RECOVERED -> recovered("The measurements of %s are normal again".formatted(subject));
+      case RUNNING -> unconfirmed("No recovery of %s was measured yet".formatted(subject));
+      default ->
+          closed(
+              "The degradation (%s) is no longer reported, but no recovery was confirmed"
+                  .formatted(subject));
+    };
+  }
+
+  /** A lost instance is unregistered after ten minutes, but a group still needs its member. */
+  private RecoveryVerdict instance(Alert alert) {
+    String name = alert.subject().replaceFirst("^observer ", "");
+    String label = "Failover Dashboard instance " + name;
+    List<RunningInstance> runs =
+        facts.observers().stream().filter(it -> it.name().equals(name)).toList();
+    if (runs.stream().anyMatch(it -> it.age().compareTo(RunningInstance.HEARTBEAT_TIMEOUT) < 0)) {
+      return recovered(label + " sends heartbeats again");
+    }
+    // A status without members is unknown.
+    boolean mayBeMember =
+        facts
+            .network()
+            .group()
+            .map(GroupStatus::members)
+            .filter(all -> all.isEmpty() || all.stream().anyMatch(it -> it.name().equals(name)))
+            .isPresent();
+    return mayBeMember || !runs.isEmpty()
+        ? unconfirmed(label + " has not returned")
+        : closed(label + " has not returned, and is no longer tracked");
+  }
+
+  private RecoveryVerdict channel(Alert alert) {
+    boolean delivered =
+        facts.channels().stream()
+            .filter(it -> alert.subject().equals("channel " + it.name()))
+            .anyMatch(it -> it.toldAt() != null && it.toldAt().isAfter(alert.openedAt()));
+    return delivered
+        ? recovered("A notification reached " + alert.subject())
+        : closed("No failed notification to %s is pending".formatted(alert.subject()));
+  }
+}
