@@ -60,6 +60,7 @@ public final class ClusterMonitor {
   private final Consumer<ClusterObservations> keepaliveRequester;
   private final Time time;
   private final ReplicationLagTracker lagTracker = new ReplicationLagTracker();
+  private final LagHysteresis lagHysteresis = new LagHysteresis();
   private final LagAnalyzer lag = new LagAnalyzer();
   private final PrimaryVerifier verifier = new PrimaryVerifier();
   private final DivergenceDetector divergence = new DivergenceDetector();
@@ -386,6 +387,9 @@ public final class ClusterMonitor {
             .map(node ->
                 NodeViewFactory.view(
                     observations, node, lagTracker, previous.get(node.node().id()), nowNanos, now))
+            .map(view ->
+                lagHysteresis.apply(
+                    view, previous.get(view.id()), cluster.policy().lagWarning(), nowNanos))
             .map(view ->
                 usingLocalInventory
                     ? PrimaryConfirmation.apply(
