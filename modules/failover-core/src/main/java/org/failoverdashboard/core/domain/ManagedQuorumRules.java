@@ -29,9 +29,15 @@ public final class ManagedQuorumRules {
    * @param current its empty or managed setting
    * @param availableNames the listed standbys that still confirm WAL, and the others that have
    *     caught up
+   * @param laggingNames the listed standbys that respond, but confirm WAL late. They stay beside an
+   *     available standby, because a commit waits only for the fastest
    */
   public static String target(
-      Cluster cluster, Node primary, String current, Set<String> availableNames) {
+      Cluster cluster,
+      Node primary,
+      String current,
+      Set<String> availableNames,
+      Set<String> laggingNames) {
     if (!cluster.policy().managesSynchronousStandbys()) {
       return current;
     }
@@ -43,10 +49,16 @@ public final class ManagedQuorumRules {
     List<Node> standbysMeetingGoal =
         usableNodes.stream().filter(it -> eligibleNames.contains(it.name())).toList();
     if (!standbysMeetingGoal.isEmpty()) {
-      return formatStandbyList(standbysMeetingGoal);
+      List<String> retainedNames =
+          cluster.promotableExcept(primary).stream()
+              .filter(it -> !it.maintenance())
+              .map(Node::name)
+              .filter(it -> laggingNames.contains(it) && eligibleNames.contains(it))
+              .toList();
+      return ManagedStandbyNames.of(concat(preferredNames(standbysMeetingGoal), retainedNames));
     }
     if (cluster.policy().continuesWithoutStandby()) {
-      return usableNodes.isEmpty() ? "" : formatStandbyList(usableNodes);
+      return usableNodes.isEmpty() ? "" : ManagedStandbyNames.of(preferredNames(usableNodes));
     }
     // Commits that a user has released stay released until a standby can confirm them.
     if (current.isBlank()) {
@@ -57,10 +69,9 @@ public final class ManagedQuorumRules {
   }
 
   /** A listed standby in maintenance prevents a lossless failover, so it is the last resort. */
-  private static String formatStandbyList(List<Node> standbys) {
+  private static List<String> preferredNames(List<Node> standbys) {
     List<Node> activeStandbys = standbys.stream().filter(it -> !it.maintenance()).toList();
-    return ManagedStandbyNames.of(
-        (activeStandbys.isEmpty() ? standbys : activeStandbys).stream().map(Node::name).toList());
+    return (activeStandbys.isEmpty() ? standbys : activeStandbys).stream().map(Node::name).toList();
   }
 
   /** Returns the record for the published primary in this state, if there is one. */

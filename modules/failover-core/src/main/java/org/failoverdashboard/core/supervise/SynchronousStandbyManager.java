@@ -78,6 +78,7 @@ final class SynchronousStandbyManager {
       new StandbyAvailability(primary -> primary.synchronousCommit().equals("remote_apply"));
   private final StandbyAvailability replayAvailability = new StandbyAvailability(_ -> true);
   private final ReplayWaitDetector replayWaits = new ReplayWaitDetector();
+  private final StandbyListHysteresis hysteresis = new StandbyListHysteresis();
   private final Map<NodeId, Worker> workers = new HashMap<>();
   private volatile @Nullable Applied applied;
 
@@ -116,9 +117,13 @@ final class SynchronousStandbyManager {
     if (managesStandbys) {
       observations.others().forEach(standby -> prepareStandby(observed, standby, state, token));
     }
-    Set<String> availableStandbys =
-        availableStandbys(observations, state, Objects.requireNonNull(primary.latest()).atNanos());
-    String target = ManagedQuorumRules.target(cluster, primary.node(), current, availableStandbys);
+    long probedNanos = Objects.requireNonNull(primary.latest()).atNanos();
+    StandbyListHysteresis.Standbys standbys =
+        hysteresis.update(
+            observations, state, availableStandbys(observations, state, probedNanos), probedNanos);
+    String target =
+        ManagedQuorumRules.target(
+            cluster, primary.node(), current, standbys.available(), standbys.lagging());
     if (target.equals(current) && ManagedQuorumRules.isSettled(cluster, state)) {
       if (replayWaits.needsSample(context.time().nanoTime())) {
         start(observed, primary.node(), () -> sampleWaitingCommits(primary.node(), state));

@@ -41,6 +41,61 @@ final class ManagedReplicationScenariosTest {
     stage.injectFault(node, "powered off:", stage.server(node)::powerOff);
   }
 
+  /** Holds back a standby's WAL, as retransmissions on a saturated link do. */
+  private static void stallStream(Stage stage, int node, int seconds) {
+    stage.simulationRun.cut("orders-1", "orders-" + node, true);
+    stage.run(seconds);
+    stage.simulationRun.heal("orders-1", "orders-" + node);
+  }
+
+  private static long listChanges(Stage stage) {
+    return stage.countEvents("cluster.synchronous_standbys_changed");
+  }
+
+  @Test
+  void standbysThatLagInTurnStayListed() {
+    try (Stage stage = stage(BLOCK, 1, "eu", "us", "ap")) {
+      long changes = listChanges(stage);
+      IntStream.of(2, 3, 2).forEach(node -> stallStream(stage, node, 8));
+      assertThat(listChanges(stage)).isEqualTo(changes);
+    }
+  }
+
+  @Test
+  void failsOverWithoutLossWhileListedStandbyLags() {
+    try (Stage stage = stage(BLOCK, 1, "eu", "us", "ap")) {
+      stage.simulationRun.cut("orders-1", "orders-2", true);
+      stage.run(20);
+      assertThat(synchronousSetting(stage, 1)).isEqualTo(standbyNames(2, 3));
+      powerOff(stage, 1);
+      stage.run(10);
+      assertThat(stage.primary()).isEqualTo("orders-3");
+    }
+  }
+
+  @Test
+  void respondingStandbyIsDroppedAfterOneMinuteWithoutProgress() {
+    try (Stage stage = stage(BLOCK, 1, "eu", "us", "ap")) {
+      stallStream(stage, 2, 66);
+      assertThat(synchronousSetting(stage, 1)).isEqualTo(standbyNames(3));
+    }
+  }
+
+  @Test
+  void standbyThatRepeatedlyBlocksCommitsIsListedOnceItKeepsUp() {
+    try (Stage stage = stage(CONTINUE, 1, "eu", "us")) {
+      long changes = listChanges(stage);
+      for (int i = 0; i < 4; i++) {
+        stallStream(stage, 2, 5);
+        assertThat(synchronousSetting(stage, 1)).isEmpty();
+        stage.run(2);
+      }
+      assertThat(listChanges(stage) - changes).as("dropped, added and dropped").isEqualTo(3);
+      stage.run(30);
+      assertThat(synchronousSetting(stage, 1)).isEqualTo(standbyNames(2));
+    }
+  }
+
   @Test
   void clusterSurvivesLossOfPrimaryRegion() {
     try (Stage stage = stage(CONTINUE, 1, "eu", "us", "eu")) {
