@@ -13,6 +13,13 @@ public record Degradation(FaultLocation location, String cause, String effect, S
   /** A shorter suspicion or stall is a symptom of the degradation, and no incident of its own. */
   public static final Duration MAX_PAUSE = Duration.ofSeconds(10);
 
+  /** Begins the action if an evacuation is recommended. The pages test for it too. */
+  public static final String EVACUATE = "Evacuate";
+
+  public boolean recommendsEvacuation() {
+    return action.startsWith(EVACUATE);
+  }
+
   public String summary() {
     return cause + " " + effect + " " + action;
   }

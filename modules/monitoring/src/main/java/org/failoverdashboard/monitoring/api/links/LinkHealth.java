@@ -31,8 +31,12 @@ public interface LinkHealth {
    */
   List<NetworkFault> faults(Set<FaultLocation> reported);
 
+  /** Tells why {@link #faults} no longer lists a location. Its absence alone is no recovery. */
+  RecoveryStatus recoveryStatus(FaultLocation location);
+
   /**
-   * Whether the node and its region are measured as healthy, apart from the links to one region.
+   * Whether a switchover from the degraded region to this node is recommended: its cluster's
+   * commits are slow, and the node and the standbys that it would wait for are measured as healthy.
    */
   boolean isHealthyDestination(FaultLocation node, String degradedRegion);
 

@@ -1,6 +1,5 @@
 package org.failoverdashboard.monitoring.domain.links;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -13,22 +12,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.monitoring.api.links.FaultLocation;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
-import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.views.LagCause;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
-/**
- * Collects the samples of one cluster's probes, replication streams and test writes. Thread-safe.
- */
+/** Collects the samples of one cluster's probes and replication streams. Thread-safe. */
 final class ClusterSampler {
   /** A refused or reset connection shows that the network works. */
-  private static final Set<FailureKind> NETWORK_FAILURES =
+  static final Set<FailureKind> NETWORK_FAILURES =
       EnumSet.of(FailureKind.TIMED_OUT, FailureKind.UNROUTABLE);
 
   /**
@@ -38,12 +35,14 @@ final class ClusterSampler {
    */
   record PathSamples(String key, List<FaultLocation> nodes, LatencyWindow.Snapshot samples) {}
 
+  private record Direction(NodeId primary, NodeId standby) {}
+
   /** A stream keeps its window, and so its normal, when a switchover reverses it. */
   private final Map<Set<NodeId>, LatencyWindow> windows = new HashMap<>();
 
   private final Map<NodeId, StreamSampler> streams = new HashMap<>();
   private final Map<NodeId, Long> sampledNanos = new HashMap<>();
-  private LatencyWindow commits = new LatencyWindow();
+  private final Map<Direction, ThroughputSampler> throughputs = new HashMap<>();
   private Cluster cluster;
 
   ClusterSampler(Cluster cluster) {
@@ -61,12 +60,16 @@ final class ClusterSampler {
       }
       LatencyWindow window = window(Set.of(latest.node()));
       if (latest.result() instanceof ProbeResult.Answered(ServerState state)) {
-        window.add(LatencyWindow.millis(state.roundTrip()));
+        window.add(
+            LatencyWindow.millis(state.roundTrip()),
+            InstancePauses.Span.startingAt(latest.atNanos(), state.roundTrip()));
         if (latest.node().equals(cluster.primary())) {
           observeStreams(observations, latest, state);
         }
       } else if (node.failure().filter(it -> NETWORK_FAILURES.contains(it.kind())).isPresent()) {
-        window.addFailure();
+        window.addFailure(
+            InstancePauses.Span.startingAt(
+                latest.atNanos(), cluster.policy().silenceLimit().dividedBy(2)));
       }
     }
   }
@@ -75,9 +78,13 @@ final class ClusterSampler {
     if (current.equals(cluster)) {
       return;
     }
-    if (!Objects.equals(current.primary(), cluster.primary())) {
-      commits = new LatencyWindow();
-    }
+    throughputs
+        .keySet()
+        .removeIf(it -> {
+          Set<NodeId> ends = Set.of(it.primary(), it.standby());
+          return nodes(current, ends).count() == 2
+              && !locations(cluster, ends).equals(locations(current, ends));
+        });
     windows.keySet().removeIf(nodes -> !key(cluster, nodes).equals(key(current, nodes)));
     sampledNanos.keySet().removeIf(node -> current.node(node).isEmpty());
     streams.clear();
@@ -95,6 +102,16 @@ final class ClusterSampler {
             .computeIfAbsent(
                 standby.node().id(), id -> new StreamSampler(window(Set.of(probe.node(), id))))
             .observe(streaming ? senders.getFirst() : null, primary.position(), probe.atNanos());
+        if (streaming) {
+          throughputs
+              .computeIfAbsent(
+                  new Direction(probe.node(), standby.node().id()),
+                  it ->
+                      new ThroughputSampler(
+                          FaultLocation.node(cluster, cluster.node(it.primary()).orElseThrow()),
+                          FaultLocation.node(cluster, standby.node())))
+              .observe(senders.getFirst(), primary.position(), probe.atNanos());
+        }
       }
     }
   }
@@ -104,29 +121,29 @@ final class ClusterSampler {
   }
 
   /** Takes the baselines of its paths out of {@code stored}. */
-  synchronized List<PathSamples> closeInterval(Map<String, Baseline> stored) {
+  synchronized List<PathSamples> closeInterval(
+      Map<String, Baseline> stored, InstancePauses pauses, boolean starved) {
     List<PathSamples> paths = new ArrayList<>();
     windows.forEach((nodes, window) -> {
       String key = key(cluster, nodes);
       Optional.ofNullable(stored.remove(key)).ifPresent(window::restore);
       paths.add(
-          new PathSamples(
-              key,
-              nodes(cluster, nodes).map(it -> FaultLocation.node(cluster, it)).toList(),
-              window.closeInterval()));
+          new PathSamples(key, locations(cluster, nodes), window.closeInterval(pauses, starved)));
     });
     return paths;
   }
 
-  synchronized Optional<CommitLatency> sampleCommits(
-      ClusterObservations observations, long nowNanos) {
-    Optional<Duration> latest = Diagnosis.commitTime(observations, nowNanos);
-    latest.map(LatencyWindow::millis).ifPresent(commits::add);
-    LatencyWindow.Snapshot samples = commits.closeInterval();
-    return Optional.ofNullable(samples.baseline())
-        .filter(_ -> !samples.latencies().isEmpty())
-        .map(
-            normal -> new CommitLatency(LatencyWindow.percentile(samples.latencies(), 75), normal));
+  synchronized List<StreamThroughput> closeThroughputInterval(Map<NodeId, LagCause> lagCauses) {
+    throughputs.values().removeIf(ThroughputSampler::hasExpired);
+    List<StreamThroughput> results = new ArrayList<>();
+    throughputs.forEach((direction, sampler) ->
+        results.add(
+            sampler.closeInterval(lagCauses.getOrDefault(direction.standby(), LagCause.UNKNOWN))));
+    return results;
+  }
+
+  private static List<FaultLocation> locations(Cluster cluster, Set<NodeId> ids) {
+    return nodes(cluster, ids).map(it -> FaultLocation.node(cluster, it)).toList();
   }
 
   private static String key(Cluster cluster, Set<NodeId> ids) {

@@ -3,7 +3,6 @@ package org.failoverdashboard.monitoring.domain.links;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.text.UnitFormat;
@@ -13,18 +12,19 @@ import org.failoverdashboard.monitoring.api.links.FaultScope;
 import org.failoverdashboard.monitoring.api.links.LinkState;
 import org.failoverdashboard.monitoring.api.links.LinkStatistics;
 import org.failoverdashboard.monitoring.api.links.NetworkFault;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.domain.links.FaultLocator.LocatedFault;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /** States a fault's cause, its effect on commits and the recommended action. */
-public record FaultDescriber(List<Cluster> clusters, Map<ClusterId, CommitLatency> commits) {
+public record FaultDescriber(List<ClusterObservations> clusters, EvacuationAdvisor advisor) {
   /** The texts name no cluster, because users may be allowed to see only some of them. */
   public NetworkFault describe(LocatedFault fault) {
     FaultLocation location = fault.location();
     List<Cluster> affected =
         clusters.stream()
+            .map(ClusterObservations::cluster)
             .filter(it ->
                 location.scope() == FaultScope.UNKNOWN
                     ? latency(it).anyMatch(CommitLatency::isSlow)
@@ -52,6 +52,9 @@ public record FaultDescriber(List<Cluster> clusters, Map<ClusterId, CommitLatenc
 
   private static String cause(LocatedFault fault) {
     FaultLocation location = fault.location();
+    if (location.scope() == FaultScope.INSTANCE && fault.delayed()) {
+      return "Instance " + location.name() + " lacks CPU time or pauses, which delays its probes.";
+    }
     String subject =
         switch (location.scope()) {
           case REGION -> "Region " + location.regions().getFirst();
@@ -69,8 +72,28 @@ public record FaultDescriber(List<Cluster> clusters, Map<ClusterId, CommitLatenc
                     : it.label())
             .collect(Collectors.joining(" or "));
     return subject
-        + symptom(fault.worst())
+        + symptoms(fault)
         + (alternatives.isEmpty() ? "" : " The fault may be at " + alternatives + ".");
+  }
+
+  private static String symptoms(LocatedFault fault) {
+    List<StreamThroughput> limited = fault.limited();
+    String backlog =
+        limited.isEmpty()
+            ? ""
+            : " Its replication streams deliver %s/s of the %s/s of WAL that they must carry, and are up to %s behind."
+                .formatted(
+                    UnitFormat.bytes(
+                        Math.round(StreamThroughput.sum(limited, StreamThroughput::deliveredRate))),
+                    UnitFormat.bytes(
+                        Math.round(StreamThroughput.sum(limited, StreamThroughput::walRate))),
+                    format(
+                        limited.stream().mapToDouble(StreamThroughput::lagMs).max().orElseThrow()));
+    LinkStatistics worst = fault.worst();
+    // Packet loss also limits a stream, so faulty probes come first.
+    return worst != null && (limited.isEmpty() || worst.state().isFaulty())
+        ? symptom(worst) + backlog
+        : " lacks bandwidth." + backlog;
   }
 
   private static String symptom(LinkStatistics path) {
@@ -93,45 +116,74 @@ public record FaultDescriber(List<Cluster> clusters, Map<ClusterId, CommitLatenc
     }
     List<CommitLatency> measured = affected.stream().flatMap(this::latency).toList();
     List<CommitLatency> slow = measured.stream().filter(CommitLatency::isSlow).toList();
+    // A test write is cancelled at the stall limit, so its real duration is unknown.
+    boolean stalled =
+        affected.stream()
+            .anyMatch(cluster ->
+                latency(cluster)
+                    .anyMatch(it -> it.p75Ms() >= cluster.policy().writeStallLimit().toMillis()));
     return slow.stream()
         .max(Comparator.comparingDouble(CommitLatency::p75Ms))
         .map(worst ->
-            "Commits are slow in %s: up to %s, normally %s."
+            "Commits are slow in %s: %s %s%s."
                 .formatted(
                     slow.size() == 1 ? "1 cluster" : slow.size() + " clusters",
+                    stalled ? "at least" : "up to",
                     format(worst.p75Ms()),
-                    format(worst.normal().medianMs())))
+                    worst.p75Ms() > worst.normal().slowAboveMs()
+                        ? ", normally " + format(worst.normal().medianMs())
+                        : ""))
         .orElse(
             measured.isEmpty()
-                ? "No effect on commits was measured."
+                ? "The effect on commits is unknown."
                 : "Commits take their normal time on the primaries.");
   }
 
-  private static String action(FaultLocation location, List<Cluster> affected) {
-    List<FaultLocation> primaries =
+  private String action(FaultLocation location, List<Cluster> affected) {
+    List<FaultLocation> slowPrimaries =
         affected.stream()
+            .filter(it -> latency(it).anyMatch(CommitLatency::isSlow))
             .flatMap(cluster ->
                 cluster.nodes().stream()
                     .filter(it -> it.id().equals(cluster.primary()))
                     .map(it -> FaultLocation.node(cluster, it)))
             .toList();
     return switch (location.scope()) {
-      case REGION ->
-          primaries.stream().anyMatch(it -> it.regions().equals(location.regions()))
-              ? "Evacuate " + location.regions().getFirst() + "."
-              : "No primary runs there. Ask the region's provider to check the network.";
+      case REGION -> regionAction(location.regions().getFirst());
       case LINK -> "Check the network between these regions, and do not switch over across it.";
       case NODE ->
           "Check the node's load and network"
-              + (primaries.contains(location) ? ", or switch over to a standby." : ".");
+              + (slowPrimaries.contains(location) ? ", or switch over to a standby." : ".");
       case INSTANCE -> "Check its load and network.";
       case UNKNOWN ->
           "Check those first. An instance in another region would help to locate the fault.";
     };
   }
 
+  private String regionAction(String region) {
+    String askProvider = " Ask the region's provider to check the network.";
+    return clusters.stream()
+        .filter(it ->
+            it.primary().filter(primary -> primary.node().region().equals(region)).isPresent())
+        .map(it -> advisor.verdict(it, region))
+        .min(Comparator.naturalOrder())
+        .map(verdict ->
+            switch (verdict) {
+              case HELPS -> Degradation.EVACUATE + " " + region + ".";
+              case NO_DESTINATION ->
+                  "Too few standbys in other regions are measured as healthy for an evacuation to help."
+                      + askProvider;
+              case LOAD_EXCEEDS_BANDWIDTH ->
+                  "Reduce the write load or add bandwidth. No drop in bandwidth was measured, so an evacuation may not help.";
+              case COMMITS_UNKNOWN ->
+                  "Check the applications' commit times before you move a primary." + askProvider;
+              case COMMITS_NORMAL -> "An evacuation would not make commits faster." + askProvider;
+            })
+        .orElse("No primary runs there." + askProvider);
+  }
+
   private Stream<CommitLatency> latency(Cluster cluster) {
-    return Stream.ofNullable(commits.get(cluster.id()));
+    return Stream.ofNullable(advisor.commits().get(cluster.id()));
   }
 
   private static String format(double ms) {

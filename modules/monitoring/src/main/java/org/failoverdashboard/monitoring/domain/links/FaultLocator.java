@@ -3,6 +3,7 @@ package org.failoverdashboard.monitoring.domain.links;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import org.failoverdashboard.monitoring.api.links.FaultLocation;
 import org.failoverdashboard.monitoring.api.links.FaultScope;
 import org.failoverdashboard.monitoring.api.links.LinkState;
 import org.failoverdashboard.monitoring.api.links.LinkStatistics;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the fewest locations that explain the abnormal paths. A healthy path rules out each
@@ -24,23 +26,59 @@ public final class FaultLocator {
 
   /**
    * @param alternatives the locations that explain the same paths; one if the result is certain
-   * @param worst the most informative of those paths
+   * @param worst the most informative of those paths; null if only bandwidth is lacking
+   * @param limited the streams that lack bandwidth
+   * @param delayed whether only delayed instances measured it
    */
   public record LocatedFault(
       FaultLocation location,
       List<FaultLocation> alternatives,
-      LinkStatistics worst,
+      @Nullable LinkStatistics worst,
+      List<StreamThroughput> limited,
+      boolean delayed,
       boolean ongoing) {}
 
-  private record Symptom(
-      Set<FaultLocation> suspects, LinkStatistics statistics, boolean singleStream) {}
+  private sealed interface Symptom {
+    Set<FaultLocation> suspects();
+
+    LinkState state();
+
+    boolean ongoing();
+  }
+
+  private record SlowPath(
+      Set<FaultLocation> suspects, LinkStatistics statistics, boolean singleStream, boolean delayed)
+      implements Symptom {
+    @Override
+    public LinkState state() {
+      return statistics.state();
+    }
+
+    @Override
+    public boolean ongoing() {
+      return statistics.ongoing();
+    }
+  }
+
+  private record LimitedStream(Set<FaultLocation> suspects, StreamThroughput stream)
+      implements Symptom {
+    @Override
+    public LinkState state() {
+      return stream.state();
+    }
+
+    @Override
+    public boolean ongoing() {
+      return stream.ongoing();
+    }
+  }
 
   private FaultLocator() {}
 
   /** See {@link org.failoverdashboard.monitoring.api.links.LinkHealth#faults}. */
   public static List<LocatedFault> locate(
       NetworkMeasurements network, Set<FaultLocation> reported) {
-    List<Symptom> unexplained = symptoms(network.all());
+    List<Symptom> unexplained = symptoms(network, reported);
     boolean hasReference = network.all().stream().anyMatch(it -> it.state() == LinkState.HEALTHY);
     Map<FaultLocation, LocatedFault> faults = new LinkedHashMap<>();
     while (!unexplained.isEmpty()) {
@@ -48,28 +86,50 @@ public final class FaultLocator {
       List<Symptom> explained =
           unexplained.stream().filter(it -> !Collections.disjoint(it.suspects(), best)).toList();
       unexplained.removeAll(explained);
+      List<SlowPath> paths = only(SlowPath.class, explained);
+      List<StreamThroughput> limited =
+          only(LimitedStream.class, explained).stream().map(LimitedStream::stream).toList();
+      boolean delayed = limited.isEmpty() && paths.stream().allMatch(SlowPath::delayed);
       // A single stream may also be slow because of its standby's disk.
-      boolean locatable =
-          hasReference && !(explained.size() == 1 && explained.getFirst().singleStream());
+      boolean singleStream =
+          explained.size() == 1 && paths.stream().allMatch(SlowPath::singleStream);
+      FaultLocation chosen =
+          (hasReference || delayed) && !singleStream ? choose(best) : FaultLocation.UNKNOWN;
+      // The first measurements of a degraded region may have shown only its node.
+      boolean widens =
+          chosen.scope() == FaultScope.REGION
+              && explained.stream()
+                  .anyMatch(it -> it.state() == LinkState.DEGRADED && it.ongoing());
       FaultLocation location =
-          best.stream()
-              .filter(reported::contains)
-              .findFirst()
-              .orElse(locatable ? choose(best) : FaultLocation.UNKNOWN);
-      List<LinkStatistics> paths = explained.stream().map(Symptom::statistics).toList();
-      if (isDegradation(location, best, paths, reported.contains(location))) {
-        LinkStatistics worst =
-            Collections.max(
-                paths,
-                Comparator.comparing((LinkStatistics it) -> it.state() == LinkState.DEGRADED)
-                    .thenComparing(NetworkMeasurements.WORST_LAST));
+          widens ? chosen : best.stream().filter(reported::contains).findFirst().orElse(chosen);
+      // The lag alerts report one standby that falls behind.
+      boolean onlyLag = singleStream && paths.isEmpty() && location.equals(FaultLocation.UNKNOWN);
+      if (!onlyLag && isDegradation(location, best, explained, reported.contains(location))) {
         faults.putIfAbsent(
             location,
             new LocatedFault(
-                location, best, worst, paths.stream().anyMatch(LinkStatistics::ongoing)));
+                location,
+                best,
+                worst(paths),
+                limited,
+                delayed,
+                explained.stream().anyMatch(Symptom::ongoing)));
       }
     }
     return List.copyOf(faults.values());
+  }
+
+  private static <T extends Symptom> List<T> only(Class<T> type, List<Symptom> symptoms) {
+    return symptoms.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  private static @Nullable LinkStatistics worst(List<SlowPath> paths) {
+    return paths.stream()
+        .map(SlowPath::statistics)
+        .max(
+            Comparator.comparing((LinkStatistics it) -> it.state() == LinkState.DEGRADED)
+                .thenComparing(NetworkMeasurements.WORST_LAST))
+        .orElse(null);
   }
 
   /** Whether a path is too good to share a fault that affects this share of the samples. */
@@ -79,26 +139,62 @@ public final class FaultLocator {
         && path.badShare() < badShare / 4;
   }
 
-  private static List<Symptom> symptoms(List<Measurement> measurements) {
+  private static List<Symptom> symptoms(NetworkMeasurements network, Set<FaultLocation> reported) {
+    List<Measurement> measurements = network.all();
     List<Symptom> symptoms = new ArrayList<>();
-
-    for (Measurement measurement : measurements) {
-      if (measurement.state().isAbnormal()) {
-        Set<FaultLocation> suspects = measurement.locations();
-        suspects.removeIf(it -> isRuledOut(it, measurement.statistics().badShare(), measurements));
+    Set<FaultLocation> limitedLinks = new HashSet<>();
+    for (StreamThroughput stream : network.streams()) {
+      if (stream.state().isAbnormal()) {
+        limitedLinks.add(stream.link());
         symptoms.add(
-            new Symptom(suspects, measurement.statistics(), measurement.sharedNodes().size() == 2));
+            new LimitedStream(
+                stream.locations().stream()
+                    .filter(it -> network.mayLimit(it, stream))
+                    .collect(Collectors.toSet()),
+                stream));
+      }
+    }
+    for (Measurement measurement : measurements) {
+      boolean countedAbove =
+          measurement.instance() == null
+              && measurement.link().filter(limitedLinks::contains).isPresent();
+      if (measurement.state().isAbnormal() && !countedAbove) {
+        symptoms.add(
+            new SlowPath(
+                suspects(measurement, measurements, reported),
+                measurement.statistics(),
+                measurement.sharedNodes().size() == 2,
+                measurement.delayed()));
       }
       measurement.outliers().stream()
+          .filter(it -> !measurement.delayed() || reported.contains(it.node()))
           .filter(it ->
               !isRuledOut(
                   it.node(),
                   it.statistics().badShare(),
                   evidenceOnOutliers(measurement.to(), measurements)))
-          .forEach(it -> symptoms.add(new Symptom(Set.of(it.node()), it.statistics(), false)));
+          .forEach(it ->
+              symptoms.add(
+                  new SlowPath(Set.of(it.node()), it.statistics(), false, measurement.delayed())));
     }
     symptoms.removeIf(it -> it.suspects().isEmpty());
     return symptoms;
+  }
+
+  /**
+   * A delayed instance suspects itself. If its other paths rule that out, it can confirm a reported
+   * fault, but not find a new one. That includes slow streams, whose servers may share its host.
+   */
+  private static Set<FaultLocation> suspects(
+      Measurement slow, List<Measurement> measurements, Set<FaultLocation> reported) {
+    Set<FaultLocation> suspects = slow.locations();
+    suspects.removeIf(it -> isRuledOut(it, slow.statistics().badShare(), measurements));
+    if (slow.delayed()) {
+      List<FaultLocation> itself =
+          suspects.stream().filter(it -> it.scope() == FaultScope.INSTANCE).toList();
+      suspects.retainAll(itself.isEmpty() ? reported : itself);
+    }
+    return suspects;
   }
 
   /** If its region's links are healthy, a node may lose only the packets that leave the region. */
@@ -165,10 +261,7 @@ public final class FaultLocator {
 
   /** A node or region that does not respond at all has an outage, which other alerts report. */
   private static boolean isDegradation(
-      FaultLocation location,
-      List<FaultLocation> suspects,
-      List<LinkStatistics> paths,
-      boolean reported) {
+      FaultLocation location, List<FaultLocation> suspects, List<Symptom> paths, boolean reported) {
     boolean endsRespond =
         suspects.size() == 1
             && (location.scope() == FaultScope.LINK || location.scope() == FaultScope.INSTANCE);

@@ -2,6 +2,7 @@ package org.failoverdashboard.monitoring.domain.links;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -19,11 +20,23 @@ final class LatencyWindow {
   static final int INTERVALS = 8;
   private static final int MIN_BASELINE_SAMPLES = 3;
 
+  /** The first trusted window begins 20 s after the first sample. */
+  private static final int WARM_UP_INTERVALS = INTERVALS + 4;
+
+  /** A shorter pause of the instance does not explain a timeout. */
+  private static final double TIMEOUT_PAUSE_MS = 200;
+
+  /**
+   * @param timed when this instance timed it; null if a server did
+   */
+  private record Sample(double ms, boolean failed, InstancePauses.@Nullable Span timed) {}
+
   private final Deque<double[]> latencies = new ArrayDeque<>();
   private final Deque<SampleCounts> counts =
       new ArrayDeque<>(Collections.nCopies(INTERVALS, SampleCounts.NONE));
-  private DoubleStream.Builder pending = DoubleStream.builder();
-  private int pendingFailures;
+  private final List<Sample> pending = new ArrayList<>();
+  private int warmIntervals;
+  private boolean trusted;
   private @Nullable Baseline baseline;
 
   /**
@@ -38,12 +51,12 @@ final class LatencyWindow {
     }
   }
 
-  synchronized void add(double ms) {
-    pending.add(ms);
+  synchronized void add(double ms, InstancePauses.@Nullable Span timed) {
+    pending.add(new Sample(ms, false, timed));
   }
 
-  synchronized void addFailure() {
-    pendingFailures++;
+  synchronized void addFailure(InstancePauses.@Nullable Span timed) {
+    pending.add(new Sample(0, true, timed));
   }
 
   synchronized @Nullable Baseline baseline() {
@@ -51,28 +64,59 @@ final class LatencyWindow {
   }
 
   synchronized void restore(Baseline stored) {
-    baseline = baseline == null ? stored : stored.after(baseline);
+    baseline = trusted && baseline != null ? stored.after(baseline) : stored;
+    trusted = true;
   }
 
-  synchronized Snapshot closeInterval() {
-    double[] newest = pending.build().toArray();
-    pending = DoubleStream.builder();
+  /**
+   * @param pauses the delays to subtract
+   * @param starved whether the instance was too busy to learn what is normal
+   */
+  synchronized Snapshot closeInterval(InstancePauses pauses, boolean starved) {
+    DoubleStream.Builder responses = DoubleStream.builder();
+    int failures = 0;
+    double slowAboveMs = baseline == null ? Double.MAX_VALUE : baseline.slowAboveMs();
+    for (Sample sample : pending) {
+      double pausedMs = sample.timed() == null ? 0 : pauses.millisWithin(sample.timed());
+      // A pause can overlap the time in the network, so a sample that it explains proves nothing.
+      if (sample.failed()) {
+        failures += pausedMs < TIMEOUT_PAUSE_MS ? 1 : 0;
+      } else if (sample.ms() <= slowAboveMs) {
+        responses.add(sample.ms());
+      } else if (sample.ms() - pausedMs > slowAboveMs) {
+        responses.add(sample.ms() - pausedMs);
+      }
+    }
+    pending.clear();
+    double[] newest = responses.build().toArray();
     latencies.addFirst(newest);
     if (latencies.size() > INTERVALS) {
       latencies.removeLast();
     }
     List<Double> sorted =
         latencies.stream().flatMapToDouble(Arrays::stream).sorted().boxed().toList();
-    if (newest.length > 0 && sorted.size() >= MIN_BASELINE_SAMPLES) {
-      Baseline current = new Baseline(percentile(sorted, 50), percentile(sorted, 95));
+    warmIntervals += newest.length > 0 && !starved ? 1 : 0;
+    boolean learns = newest.length > 0 && sorted.size() >= MIN_BASELINE_SAMPLES;
+    if (learns && (!trusted || warmIntervals >= WARM_UP_INTERVALS)) {
+      // A few slow samples during startup would set a 95th percentile that hides later faults.
+      Baseline current =
+          new Baseline(percentile(sorted, 50), percentile(sorted, trusted ? 95 : 50));
       baseline = baseline == null ? current : baseline.after(current);
     }
     long slow =
         baseline == null ? 0 : baseline.countSlow(Arrays.stream(newest).sorted().boxed().toList());
-    counts.addFirst(new SampleCounts(newest.length, (int) slow, pendingFailures));
+    counts.addFirst(new SampleCounts(newest.length, (int) slow, failures));
     counts.removeLast();
-    pendingFailures = 0;
+    if (learns && !trusted && warmIntervals >= WARM_UP_INTERVALS && isCalm()) {
+      baseline = new Baseline(percentile(sorted, 50), percentile(sorted, 95));
+      trusted = true;
+    }
     return new Snapshot(List.copyOf(counts), sorted, baseline);
+  }
+
+  /** Whether too few samples are slow to raise the 95th percentile. */
+  private boolean isCalm() {
+    return !counts.stream().reduce(SampleCounts.NONE, SampleCounts::plus).isBad();
   }
 
   /** Pools the paths of one link. */

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param from the instance's region, or null if it is unknown; for streams, one of their regions
  * @param sharedNodes the nodes that all paths have in common
  * @param outliers the few nodes whose probes are abnormal; the statistics omit them
+ * @param delayed whether the measuring instance was starved of CPU or paused repeatedly
  */
 public record Measurement(
     @Nullable String instance,
@@ -24,12 +25,18 @@ public record Measurement(
     String to,
     LinkStatistics statistics,
     List<FaultLocation> sharedNodes,
-    List<Outlier> outliers) {
+    List<Outlier> outliers,
+    boolean delayed) {
   /** A node whose probes differ from those of its region. */
   public record Outlier(FaultLocation node, LinkStatistics statistics) {}
 
   LinkState state() {
     return statistics.state();
+  }
+
+  /** A delayed instance can still show that a path is healthy, but not that it is slow. */
+  boolean isReliable() {
+    return !delayed || !state().isAbnormal();
   }
 
   Optional<FaultLocation> link() {

@@ -11,10 +11,10 @@ record SampleCounts(int responses, int slow, int failed) {
   private static final double BAD_SHARE = 0.03;
 
   /** A burst of 5 s and the retransmissions after it reach at most four intervals. */
-  private static final int DEGRADED_INTERVALS = 5;
+  static final int DEGRADED_INTERVALS = 5;
 
   /** An outage has two intervals with both responses and failures: its first and its last. */
-  private static final int UNSTABLE_INTERVALS = 3;
+  static final int UNSTABLE_INTERVALS = 3;
 
   private static final int UNREACHABLE_INTERVALS = 3;
 
@@ -43,6 +43,10 @@ record SampleCounts(int responses, int slow, int failed) {
   }
 
   static LinkState stateOf(List<SampleCounts> newestFirst) {
+    // Older samples say nothing about a server that has stopped since.
+    if (newestFirst.stream().limit(UNREACHABLE_INTERVALS).allMatch(it -> it.total() == 0)) {
+      return LinkState.UNKNOWN;
+    }
     List<SampleCounts> measured = newestFirst.stream().filter(it -> it.total() > 0).toList();
     if (measured.stream().takeWhile(SampleCounts::isUnanswered).count() >= UNREACHABLE_INTERVALS) {
       return LinkState.UNREACHABLE;

@@ -15,7 +15,7 @@ final class StreamSampler {
   private static final double INITIAL_WINDOW_BYTES = 14_600;
 
   /** A link that transfers this much, 1 MB/s, is busy and not degraded. */
-  private static final double MIN_BYTES_PER_MS = 1_000;
+  static final double MIN_BYTES_PER_MS = 1_000;
 
   private static final Duration STALL_LIMIT = Duration.ofSeconds(3);
 
@@ -49,7 +49,7 @@ final class StreamSampler {
       written = sender.written();
     }
     if (stalled) {
-      window.addFailure();
+      window.addFailure(null);
     }
   }
 
@@ -57,7 +57,7 @@ final class StreamSampler {
     Baseline normal = window.baseline();
     if (normal == null || lagMs <= normal.slowAboveMs()) {
       backlogBytes = bytes;
-      window.add(lagMs);
+      window.add(lagMs, null);
       return;
     }
     // The last records of a backlog have waited for all of it.
@@ -65,7 +65,7 @@ final class StreamSampler {
     double roundTrips = Math.log1p(backlogBytes / INITIAL_WINDOW_BYTES) / Math.log(2);
     if (lagMs
         > normal.slowAboveMs() + roundTrips * normal.medianMs() + backlogBytes / MIN_BYTES_PER_MS) {
-      window.add(lagMs);
+      window.add(lagMs, null);
     }
   }
 }

@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,15 +24,23 @@ import org.failoverdashboard.monitoring.api.links.FaultLocation;
 import org.failoverdashboard.monitoring.api.links.LinkHealth;
 import org.failoverdashboard.monitoring.api.links.LinkSample;
 import org.failoverdashboard.monitoring.api.links.NetworkFault;
+import org.failoverdashboard.monitoring.api.links.RecoveryStatus;
 import org.failoverdashboard.monitoring.api.links.RegionLink;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.views.LagCause;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.monitoring.domain.links.EvacuationAdvisor;
 import org.failoverdashboard.monitoring.domain.links.FaultDescriber;
 import org.failoverdashboard.monitoring.domain.links.FaultLocator;
+import org.failoverdashboard.monitoring.domain.links.InstancePauses;
 import org.failoverdashboard.monitoring.domain.links.LinkSampler;
 import org.failoverdashboard.monitoring.domain.links.Measurement;
 import org.failoverdashboard.monitoring.domain.links.NetworkMeasurements;
+import org.failoverdashboard.monitoring.domain.links.RecoveryCheck;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
  * Measures the network from this instance's probes, and exchanges the results with the other
@@ -46,6 +55,7 @@ final class LinkMonitor implements LinkHealth {
   private final LinkSampler sampler;
   private final LinkStore store;
   private final MonitoringService monitoring;
+  private final LiveClusterViews views;
   private final Time time;
   private volatile LinkSampler.Report own = LinkSampler.Report.EMPTY;
   private volatile PeerReports peers = new PeerReports(List.of(), 0);
@@ -54,12 +64,14 @@ final class LinkMonitor implements LinkHealth {
   @Inject
   LinkMonitor(
       MonitoringService monitoring,
+      LiveClusterViews views,
       DataSource database,
       @Setting.Value(Setting.INSTANCE_REGION) Optional<String> region,
       Time time) {
     this.sampler = new LinkSampler(monitoring.instanceName(), region.orElse(null));
     this.store = new LinkStore(database, monitoring.instanceName());
     this.monitoring = monitoring;
+    this.views = views;
     this.time = time;
   }
 
@@ -71,6 +83,10 @@ final class LinkMonitor implements LinkHealth {
   @Produces
   List<PeriodicTask> tasks(ControlDatabase database) {
     return List.of(
+        // Runs on a virtual thread, so that it waits for the same carriers as the probes.
+        new PeriodicTask(
+                "measure-pauses", InstancePauses.TICK, () -> sampler.pauses().tick(time.nanoTime()))
+            .triggeredBy(PeriodicTask.Trigger.VIRTUAL_THREAD),
         new PeriodicTask("measure-links", LinkSampler.INTERVAL, this::measure),
         new PeriodicTask("share-link-measurements", LinkSampler.INTERVAL, this::share)
             .when(database::migrated),
@@ -79,9 +95,21 @@ final class LinkMonitor implements LinkHealth {
   }
 
   private void measure() {
-    own =
-        sampler.closeInterval(
-            monitoring.all().stream().map(ClusterObserved::observations).toList(), time.nanoTime());
+    Map<NodeId, LagCause> lagCauses = new HashMap<>();
+    views.clusters().stream()
+        .flatMap(it -> it.nodes().stream())
+        .forEach(node ->
+            Optional.ofNullable(node.lagAnalysis())
+                .ifPresent(it -> lagCauses.put(node.id(), it.cause())));
+    own = sampler.closeInterval(clusters(), lagCauses, time.nanoTime());
+  }
+
+  private List<ClusterObservations> clusters() {
+    return monitoring.all().stream().map(ClusterObserved::observations).toList();
+  }
+
+  private EvacuationAdvisor advisor() {
+    return new EvacuationAdvisor(network(), own.commits());
   }
 
   private void share() throws SQLException, IOException {
@@ -105,7 +133,7 @@ final class LinkMonitor implements LinkHealth {
     if (time.nanoTime() - reports.readNanos() < MAX_REPORT_AGE.toNanos()) {
       all.addAll(reports.measurements());
     }
-    return NetworkMeasurements.of(all);
+    return NetworkMeasurements.of(all, own.streams());
   }
 
   @Override
@@ -124,16 +152,19 @@ final class LinkMonitor implements LinkHealth {
     if (faults.isEmpty()) {
       return List.of();
     }
-    FaultDescriber describer =
-        new FaultDescriber(
-            monitoring.all().stream().map(it -> it.observations().cluster()).toList(),
-            own.commits());
+    FaultDescriber describer = new FaultDescriber(clusters(), advisor());
     return faults.stream().map(describer::describe).toList();
   }
 
   @Override
+  public RecoveryStatus recoveryStatus(FaultLocation location) {
+    return new RecoveryCheck(network(), clusters()).statusOf(location);
+  }
+
+  @Override
   public boolean isHealthyDestination(FaultLocation node, String degradedRegion) {
-    return network().isHealthyDestination(node, degradedRegion);
+    EvacuationAdvisor advisor = advisor();
+    return clusters().stream().anyMatch(it -> advisor.recommends(it, node, degradedRegion));
   }
 
   @Override

@@ -157,11 +157,7 @@ class FaultLocatorTest {
   @Test
   void degradationOutlastsARestartAndEndsAfterRecovery() {
     network.run(600, SLOW_R3);
-    network.samplers.replaceAll((instance, _) -> {
-      LinkSampler restarted = new LinkSampler(instance.name(), instance.region());
-      restarted.restore(network.reports.get(instance).baselines());
-      return restarted;
-    });
+    network.restartInstances();
     network.run(40, SLOW_R3);
     assertThat(network.located()).containsExactly("region r3");
 
@@ -185,7 +181,7 @@ class FaultLocatorTest {
         .extracting(Node::region)
         .containsExactly("r2");
     assertThat(
-            new NetworkMeasurements(List.of())
+            new NetworkMeasurements(List.of(), List.of())
                 .isHealthyDestination(FaultLocation.node(cluster, cluster.nodes().getLast()), "r3"))
         .isFalse();
   }
@@ -212,9 +208,34 @@ class FaultLocatorTest {
     LinkSampler.Report report = LinkSampler.Report.EMPTY;
     for (int ms : List.of(900, 20, 900, 20, 900, 20)) {
       scenario.withWriteCheck("a", new WriteCheck.Accepted(Duration.ofMillis(ms)));
-      report = sampler.closeInterval(List.of(scenario.observations()), scenario.nowNanos());
+      report =
+          sampler.closeInterval(List.of(scenario.observations()), Map.of(), scenario.nowNanos());
     }
     assertThat(report.commits().values()).extracting(CommitLatency::p75Ms).containsExactly(900.0);
+  }
+
+  @Test
+  void slowProbesDuringStartupDoNotHideAFault() {
+    ModelNetwork starting = new ModelNetwork(1, 1, "i1");
+    starting.run(2, (_, _) -> 120);
+    starting.run(8, Fault.NONE);
+    for (int second = 0; second < 120; second++) {
+      starting.run(1, second % 2 == 0 ? ModelNetwork.onLinksOf("r3", 200) : Fault.NONE);
+    }
+    assertThat(starting.located()).containsExactly("region r3");
+  }
+
+  @Test
+  void reportedNodeIsCorrectedToItsRegion() {
+    ModelNetwork single = learned(1, 1, "i1");
+    single.run(40, SLOW_R3);
+    Cluster cluster = single.clusters.getFirst();
+    assertThat(
+            FaultLocator.locate(
+                single.measurements(),
+                Set.of(FaultLocation.node(cluster, cluster.nodes().getFirst()))))
+        .extracting(it -> it.location().label())
+        .containsExactly("region r3");
   }
 
   private static Fault at(String host, double delay) {
@@ -223,7 +244,8 @@ class FaultLocatorTest {
 
   private static NetworkFault describe(
       ModelNetwork network, Map<ClusterId, CommitLatency> commits) {
-    return new FaultDescriber(network.clusters, commits)
+    return new FaultDescriber(
+            network.observations(), new EvacuationAdvisor(network.measurements(), commits))
         .describe(FaultLocator.locate(network.measurements(), Set.of()).getFirst());
   }
 }
