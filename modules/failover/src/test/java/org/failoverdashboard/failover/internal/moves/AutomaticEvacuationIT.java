@@ -29,6 +29,7 @@ import org.failoverdashboard.monitoring.api.links.FaultLocation;
 import org.failoverdashboard.monitoring.api.links.LinkHealth;
 import org.failoverdashboard.monitoring.api.links.LinkSample;
 import org.failoverdashboard.monitoring.api.links.NetworkFault;
+import org.failoverdashboard.monitoring.api.links.RecoveryStatus;
 import org.failoverdashboard.monitoring.api.links.RegionLink;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.BeforeEach;
@@ -203,6 +204,11 @@ class AutomaticEvacuationIT extends MovedClusters implements LinkHealth {
   @Override
   public boolean isHealthyDestination(FaultLocation node, String degradedRegion) {
     return destinationHealthy;
+  }
+
+  @Override
+  public RecoveryStatus recoveryStatus(FaultLocation location) {
+    return RecoveryStatus.RECOVERED;
   }
 
   @Override
