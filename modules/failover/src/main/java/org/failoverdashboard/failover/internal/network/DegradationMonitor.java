@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
@@ -15,6 +17,7 @@ import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.links.FaultLocation;
 import org.failoverdashboard.monitoring.api.links.LinkHealth;
 import org.failoverdashboard.monitoring.api.links.NetworkFault;
+import org.failoverdashboard.monitoring.api.links.RecoveryStatus;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 
 /**
@@ -67,7 +70,9 @@ public final class DegradationMonitor implements DegradationService {
     Set<FaultLocation> locations =
         current.stream().map(RecordedDegradation::location).collect(Collectors.toSet());
     List<NetworkFault> faults = links.faults(locations);
-    DegradationTimer.Changes changes = timer.update(faults, locations, now);
+    Map<FaultLocation, RecoveryStatus> statuses =
+        locations.stream().collect(Collectors.toMap(Function.identity(), links::recoveryStatus));
+    DegradationTimer.Changes changes = timer.update(faults, statuses, now);
     changes.begun().forEach(store::begin);
     boolean textDue = now - textNanos >= TEXT_INTERVAL.toNanos();
     textNanos = textDue ? now : textNanos;
@@ -77,13 +82,17 @@ public final class DegradationMonitor implements DegradationService {
               .filter(it -> it.location().equals(recorded.location()))
               .findFirst()
               .orElse(null);
-      if (changes.ended().contains(recorded.location())) {
-        store.end(recorded);
+      RecoveryStatus status = Objects.requireNonNull(statuses.get(recorded.location()));
+      if (changes.ended().containsKey(recorded.location())) {
+        store.end(recorded, status);
       } else if (fault != null && fault.ongoing()) {
         String progress =
-            evacuation.advance(
-                recorded,
-                node -> links.isHealthyDestination(node, recorded.location().regions().getFirst()));
+            !fault.degradation().recommendsEvacuation()
+                ? ""
+                : evacuation.advance(
+                    recorded,
+                    node ->
+                        links.isHealthyDestination(node, recorded.location().regions().getFirst()));
         if (textDue) {
           updateText(
               recorded,
@@ -92,16 +101,44 @@ public final class DegradationMonitor implements DegradationService {
               fault.clusters());
         }
       } else if (textDue) {
-        updateText(
-            recorded,
-            fault == null ? recorded.degradation() : fault.degradation(),
-            "The latest probes no longer show it. Wait a minute before you act.",
-            recorded.clusters());
+        store.update(
+            recorded.id(), describeAbsence(recorded.location(), status), recorded.clusters());
       }
     }
     if (!changes.begun().isEmpty() || !changes.ended().isEmpty()) {
       refresh();
     }
+  }
+
+  /** Replaces the earlier figures, which are no longer current. */
+  private static Degradation describeAbsence(FaultLocation location, RecoveryStatus status) {
+    String cause = "The " + location.label() + " was degraded.";
+    return switch (status) {
+      case RECOVERED ->
+          new Degradation(
+              location,
+              cause,
+              "The latest measurements are normal.",
+              "Wait a minute before you act.");
+      case STILL_SLOW ->
+          new Degradation(
+              location,
+              cause,
+              "Some of its paths are still slow.",
+              "Check the links on the overview.");
+      case NOT_RESPONDING ->
+          new Degradation(
+              location,
+              cause,
+              "It has stopped responding.",
+              "Treat it as an outage, and check that each cluster has a primary.");
+      case NOT_MEASURED ->
+          new Degradation(
+              location,
+              cause,
+              "It can no longer be measured, so it may still be degraded.",
+              "Check its network before you rely on it.");
+    };
   }
 
   private void updateText(

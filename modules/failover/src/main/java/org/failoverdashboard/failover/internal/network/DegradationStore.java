@@ -22,6 +22,7 @@ import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.links.FaultLocation;
 import org.failoverdashboard.monitoring.api.links.FaultScope;
 import org.failoverdashboard.monitoring.api.links.NetworkFault;
+import org.failoverdashboard.monitoring.api.links.RecoveryStatus;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 
 /** Stores the current degradations, each in one transaction with the events of its incident. */
@@ -88,8 +89,16 @@ public record DegradationStore(
         id);
   }
 
-  void end(RecordedDegradation recorded) {
+  void end(RecordedDegradation recorded, RecoveryStatus status) {
     FaultLocation location = recorded.location();
+    String reason =
+        location.label()
+            + switch (status) {
+              case RECOVERED -> " is measured as healthy again";
+              case STILL_SLOW -> " still has slow paths, but the fault is no longer located there";
+              case NOT_RESPONDING -> " did not recover: it stopped responding";
+              case NOT_MEASURED -> " can no longer be measured, so it may still be degraded";
+            };
     change(
         location,
         () ->
@@ -97,8 +106,8 @@ public record DegradationStore(
                 ids.next(),
                 recorded.id(),
                 location,
-                IncidentPhase.RECOVERED,
-                "the probes no longer show a degradation of " + location.label(),
+                status == RecoveryStatus.RECOVERED ? IncidentPhase.RECOVERED : IncidentPhase.CLOSED,
+                reason,
                 Map.of()),
         "delete from degradation where id = ?",
         recorded.id());
