@@ -10,6 +10,15 @@ export const isOpen = (incident) => running(incident) || incident.awaiting_prote
 
 export const KINDS = { FAILOVER: "Failover", STALL: "Write stall", SWITCHOVER: "Switchover", DRILL: "Drill", DEGRADATION: "Degradation" };
 
+/** The server recommends it only if commits suffer and it would help. */
+export const recommendsEvacuation = ({ action }) => action.startsWith("Evacuate");
+
+/** Returns why a degradation ended without a measured recovery; otherwise null. */
+export function unrecoveredReason({ phases }) {
+  const reason = phases.find(({ phase }) => phase === "CLOSED")?.reason;
+  return reason ? `${reason[0].toUpperCase()}${reason.slice(1)}.` : null;
+}
+
 /** Names an incident's kind. An unavailable primary is called a failover only once a standby was promoted. */
 export const kindLabel = ({ kind, new_primary: promoted }) => (kind === "FAILOVER" && !promoted ? "Primary unavailable" : KINDS[kind] ?? kind);
 

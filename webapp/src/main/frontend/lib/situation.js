@@ -3,7 +3,7 @@
 
 import { firstDeed } from "./deeds.js";
 import { bytes } from "./format.js";
-import { isOpen } from "./incidents.js";
+import { isOpen, recommendsEvacuation } from "./incidents.js";
 import { lagAmount, lagLook, lagNeedsAttention, lagStatement, walRemovalIsUrgent, walRemovalOf } from "./lag.js";
 import { maintained } from "./nodes.js";
 import { clusterLook, diagnosisLook, NETWORK_DEGRADED, nodeLook } from "./words.js";
@@ -145,8 +145,8 @@ function fromFinding(finding, word) {
 
 function fromDegradation({ degradation: { location, cause, effect, action }, primary, nodes }) {
   const [region] = location.regions;
-  const holdsPrimary = location.scope === "REGION" && nodes.some((node) => node.name === primary && node.region === region);
-  return { key: "degradation", look: NETWORK_DEGRADED, cause, forecast: effect, advice: action, action: holdsPrimary ? { evacuate: region, word: `Evacuate ${region} …` } : SHOW_REPLICATION };
+  const evacuate = recommendsEvacuation({ action }) && nodes.some((node) => node.name === primary && node.region === region);
+  return { key: "degradation", look: NETWORK_DEGRADED, cause, forecast: effect, advice: action, action: evacuate ? { evacuate: region, word: `Evacuate ${region} …` } : SHOW_REPLICATION };
 }
 
 function fromJob({ id, kind, state, detail, steps }) {

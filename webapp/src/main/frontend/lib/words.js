@@ -130,6 +130,7 @@ function stateLook(incident, now) {
   const { state, kind } = incident;
   if (incident.merged) return { word: "Merged", icon: "empty", tone: "idle" };
   if (incident.degradation && state === "RUNNING") return { word: "Active", icon: "warning", tone: "warning" };
+  if (incident.degradation && state === "CLOSED") return { word: "No recovery measured", icon: "unknown", tone: "warning" };
   if (kind === "SWITCHOVER" && state === "RUNNING") return { word: "Switching over", icon: "starting", tone: "primary" };
   const left = actsIn(incident, now);
   const word = left === 0 ? "Failover starting" : `Automatic failover in ${duration(Math.ceil(left / 1000) * 1000)}`;

@@ -6,7 +6,7 @@ import { duration, millis, moment, time } from "../lib/format.js";
 import { Gone } from "../lib/gone.js";
 import { badge } from "../lib/icons.js";
 import { cause, dependentReport, loss, nextAction, outage, replayWait } from "../lib/incident-summary.js";
-import { headline, isOpen, kindLabel, rpo, running } from "../lib/incidents.js";
+import { headline, isOpen, kindLabel, rpo, running, unrecoveredReason } from "../lib/incidents.js";
 import { ask, clusterPath, incidentPath, subject } from "../lib/links.js";
 import { clusterLook, incidentLooks } from "../lib/words.js";
 import { acts, banners, choices, elsewhere, hands } from "../parts/banners.js";
@@ -73,6 +73,7 @@ const line = (name, ...content) => h("div", { "data-key": name }, h("dt", null, 
 function drawDegradation(incident, state, lasting, now) {
   for (const part of ["figures", "phases", "replay", "other-policy", "decisions"]) place(part).closest(".card, .counters").hidden = true;
   const fault = latestDegradation(incident, state.clusters);
+  const unrecovered = unrecoveredReason(incident);
   const events = past.merged(state.events).filter((event) => event.incident === id || near(event, incident));
   const clusters = events.find((event) => event.id === id)?.payload.clusters ?? [];
   show(
@@ -81,7 +82,8 @@ function drawDegradation(incident, state, lasting, now) {
     line("Effect", fault.effect),
     line("Affected clusters", ...clusters.map((name, at) => [at > 0 && ", ", h("a", { href: clusterPath(name, "history") }, name)])),
     line("Duration", `About ${duration(Math.max(0, lasting))}${running(incident) ? " so far" : ""}.`),
-    line("Next action", h("b", null, running(incident) ? fault.action : "None.")),
+    unrecovered && line("Outcome", unrecovered),
+    line("Next action", h("b", null, running(incident) ? fault.action : unrecovered ? "Check the open alerts, and test this network before you rely on it." : "None.")),
   );
   feed(place("events"), events, now, true);
 }

@@ -4,7 +4,7 @@ import { deeds, firstDeed } from "../lib/deeds.js";
 import { h, on } from "../lib/dom.js";
 import { duration, millis, plural, time } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
-import { actsIn, headline, isOpen, kindLabel, KINDS, replayProgress, rpo, running, urgentFirst, waits } from "../lib/incidents.js";
+import { actsIn, headline, isOpen, kindLabel, KINDS, replayProgress, rpo, running, unrecoveredReason, urgentFirst, waits } from "../lib/incidents.js";
 import { ask, clusterPath, incidentPath, path } from "../lib/links.js";
 import { mayAct } from "../lib/rights.js";
 import { incidentLook, phaseWord } from "../lib/words.js";
@@ -102,7 +102,7 @@ function banner(incident, state, now, whole) {
       acts(incident, state, now),
       hands(incident),
     ),
-    fault && h("p", { class: "evidence" }, `${fault.cause} `, h("b", null, fault.effect), ` ${fault.action}`),
+    fault && h("p", { class: "evidence" }, unrecoveredReason(incident) ?? [`${fault.cause} `, h("b", null, fault.effect), ` ${fault.action}`]),
     replay && h("p", { class: "evidence", "data-key": "replay" }, `${KINDS[incident.kind]} in progress: `, h("b", null, `${replay}.`)),
     whole && !fault && phases(incident),
     whole && !fault && !replay && h("p", { class: "evidence" }, last?.reason ?? ""),

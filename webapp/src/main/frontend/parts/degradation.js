@@ -2,7 +2,7 @@
 
 import { h } from "../lib/dom.js";
 import { duration } from "../lib/format.js";
-import { locationLabel, running } from "../lib/incidents.js";
+import { locationLabel, recommendsEvacuation, running } from "../lib/incidents.js";
 import { ask, clusterPath, regionPath } from "../lib/links.js";
 import { asOf } from "../lib/past.js";
 import { mayAct } from "../lib/rights.js";
@@ -23,11 +23,11 @@ export function latestDegradation(incident, clusters) {
 export const subjectLinks = ({ cluster, degradation }) =>
   degradation ? h("span", null, degradation.location.regions.map((code, at) => [at > 0 && " ↔ ", h("a", { href: regionPath(code) }, code)])) : h("a", { href: clusterPath(cluster) }, cluster);
 
-/** Renders the link to the evacuation dialog, while primaries run in the degraded region. */
+/** Renders the link to the evacuation dialog, while an evacuation is recommended. */
 export function evacuationOffer(incident, clusters) {
-  const { scope, regions: [code] } = incident.degradation.location;
+  const { regions: [code] } = incident.degradation.location;
   const hasPrimaries = clusters.some(({ primary, nodes }) => nodes.some(({ name, region }) => name === primary && region === code));
-  if (scope !== "REGION" || !running(incident) || !hasPrimaries || !mayAct() || asOf()) return [];
+  if (!recommendsEvacuation(latestDegradation(incident, clusters)) || !running(incident) || !hasPrimaries || !mayAct() || asOf()) return [];
   return [
     h("a", { class: "button strong", href: `${regionPath(code)}?do=evacuate`, "data-key": "evacuate" }, `Evacuate ${code} …`),
     h("span", { class: "quiet", "data-key": "pause" }, expectedPause(code)),

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { linksOf, regionsOf } from "../lib/fleet.js";
-import { headline, waits } from "../lib/incidents.js";
+import { headline, unrecoveredReason, waits } from "../lib/incidents.js";
 import { historyBars, withHealth } from "../lib/network.js";
 import { problemsOf } from "../lib/situation.js";
-import { clusterLook } from "../lib/words.js";
+import { clusterLook, incidentLook } from "../lib/words.js";
 
 const degradation = { location: { scope: "REGION", regions: ["r3"], name: "" }, cause: "Slow.", effect: "Slow commits.", action: "Evacuate r3." };
 const nodes = [{ name: "a", region: "r3", state: "PRIMARY" }, { name: "b", region: "r1", state: "STREAMING" }];
@@ -21,6 +21,19 @@ test("a degraded region and its clusters do not show as healthy", () => {
 test("the evacuation is offered only while the primary is in the region", () => {
   assert.equal(problemsOf(cluster, null, [])[0].action.evacuate, "r3");
   assert.equal(problemsOf({ ...cluster, primary: "b" }, null, [])[0].action.evacuate, undefined);
+});
+
+test("the evacuation is not offered unless it is recommended", () => {
+  const harmless = { ...degradation, action: "An evacuation would not make commits faster." };
+  assert.equal(problemsOf({ ...cluster, degradation: harmless }, null, [])[0].action.evacuate, undefined);
+});
+
+test("a degradation that ended in an outage says so", () => {
+  const phases = [{ phase: "SUSPECTED" }, { phase: "CLOSED", reason: "region r3 did not recover: it stopped responding" }];
+  const incident = { degradation, state: "CLOSED", ended_at: new Date(0).toISOString(), phases };
+  assert.equal(incidentLook(incident, 0).word, "No recovery measured");
+  assert.equal(unrecoveredReason(incident), "Region r3 did not recover: it stopped responding.");
+  assert.equal(unrecoveredReason({ phases: [{ phase: "RECOVERED", reason: "healthy" }] }), null);
 });
 
 test("a long degradation is not shown as a blocked failover", () => {

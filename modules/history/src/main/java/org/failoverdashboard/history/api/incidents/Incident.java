@@ -173,7 +173,7 @@ public record Incident(
     BLOCKED,
     /** A switchover was rolled back, and the primary accepts writes again. */
     RESTORED,
-    /** Its cluster was deleted, or it was merged, before it ended. */
+    /** Its cluster was deleted, it was merged, or a degradation ended without a recovery. */
     CLOSED
   }
 
