@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.fixtures.Eventually;
@@ -61,10 +62,11 @@ final class DegradedRegionIT {
         {"fault": "degradation", "target": "region:us-east-1", "duration_s": 600, "reason": "packet loss"}\
         """);
 
-    Eventually.holds(
-        "the alert", TIMEOUT, () -> alerts().contains("region us-east-1/region-degraded"));
+    await("the alert", () -> alerts().contains("region us-east-1/region-degraded"));
     assertThat(status().at("/diagnosis/kind").asText()).isEqualTo("HEALTHY");
-    assertThat(status().at("/degradation/action").asText()).isEqualTo("Evacuate us-east-1.");
+    await(
+        "the advice",
+        () -> status().at("/degradation/action").asText().equals("Evacuate us-east-1."));
     checkPages();
     assertThat(status().path("primary").asText()).contains(REGION);
 
@@ -74,13 +76,11 @@ final class DegradedRegionIT {
             .get("/api/v1/inventory")
             .asText()
             .replace("evacuate_after_ms: 0", "evacuate_after_ms: 1000"));
-    Eventually.holds(
-        "the switchover", TIMEOUT, () -> status().path("primary").asText().contains("eu-"));
+    await("the switchover", () -> status().path("primary").asText().contains("eu-"));
 
     client.send("DELETE", "/api/v1/simulations", "");
-    Eventually.holds(
+    await(
         "the recovery",
-        TIMEOUT,
         () ->
             status().path("degradation").isNull()
                 && !alerts().contains("region us-east-1/region-degraded"));
@@ -127,6 +127,13 @@ final class DegradedRegionIT {
       assertThat(browser.find("dialog[open]")).containsText("1 cluster would move");
       assertThat(browser.errors()).isEmpty();
     }
+  }
+
+  private void await(String what, BooleanSupplier condition) {
+    Eventually.holds(
+        () -> what + "; links: " + client.get("/api/v1/links") + "; alerts: " + alerts(),
+        TIMEOUT,
+        condition::getAsBoolean);
   }
 
   private JsonNode status() {
