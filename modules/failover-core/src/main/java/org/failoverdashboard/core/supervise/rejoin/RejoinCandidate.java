@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param passedOver whether the node was promoted but failed before it was published
  * @param awaited whether the primary's commits are waiting for a synchronous standby
  * @param lossless whether the failover is proved to have lost no acknowledged commit
+ * @param switchedOver whether a switchover replaced it, so that its WAL has hardly diverged
  */
 public record RejoinCandidate(
     @Nullable UUID failover,
@@ -25,7 +26,8 @@ public record RejoinCandidate(
     NodeId node,
     boolean passedOver,
     boolean awaited,
-    boolean lossless) {
+    boolean lossless,
+    boolean switchedOver) {
   /** Creates a candidate whose failover is not proved lossless. */
   public RejoinCandidate(
       @Nullable UUID failoverId,
@@ -36,6 +38,16 @@ public record RejoinCandidate(
       NodeId node,
       boolean passedOver,
       boolean commitsWaiting) {
-    this(failoverId, incident, cluster, term, primary, node, passedOver, commitsWaiting, false);
+    this(
+        failoverId,
+        incident,
+        cluster,
+        term,
+        primary,
+        node,
+        passedOver,
+        commitsWaiting,
+        false,
+        false);
   }
 }

@@ -25,6 +25,7 @@ import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
+import org.failoverdashboard.core.supervise.rejoin.RejoinQueue.Transfer;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
@@ -134,7 +135,7 @@ public final class RejoinCoordinator {
         failures.clear(node);
       }
     });
-    RejoinQueue queue = new RejoinQueue(maxParallel, attemptStartNanos.keySet());
+    RejoinQueue queue = new RejoinQueue(maxParallel, attemptStartNanos, time.nanoTime());
     for (ClusterObservations cluster : clusters) {
       for (RejoinCandidate candidate : candidates) {
         if (belongsTo(candidate, cluster.cluster())) {
@@ -143,22 +144,40 @@ public final class RejoinCoordinator {
                   .map(RejoinSchedule::attempts)
                   .orElse(0L);
           queue.add(
-              cluster, candidate.node(), attempts, () -> reconcile(candidate, cluster, queue));
+              cluster,
+              candidate.node(),
+              candidate.switchedOver() ? Transfer.MINIMAL : expectedTransfer(cluster),
+              attempts,
+              () -> reconcile(candidate, cluster, queue));
         }
       }
       for (RepointCandidate standby : RepointCandidate.disconnected(cluster)) {
-        queue.add(cluster, standby.node().id(), 0, () -> reconcile(standby, queue));
+        queue.add(
+            cluster,
+            standby.node().id(),
+            expectedTransfer(cluster),
+            0,
+            () -> reconcile(standby, queue));
       }
       for (NodeObservations node : cluster.others()) {
         NodeId id = node.node().id();
         if (isStoppedByFailedRejoin(cluster, node)
             && candidates.stream().noneMatch(it -> it.node().equals(id))) {
           long attempts = scheduleFor(node.node()).attempts();
-          queue.add(cluster, id, attempts, () -> retryStandby(cluster, node, queue));
+          queue.add(cluster, id, Transfer.COPY, attempts, () -> retryStandby(cluster, node, queue));
         }
       }
     }
     queue.runInOrder();
+  }
+
+  private Transfer expectedTransfer(ClusterObservations cluster) {
+    return cluster
+            .primary()
+            .filter(it -> preflightChecks.cached(cluster.cluster().id()).rewindMayFail(it.node()))
+            .isPresent()
+        ? Transfer.COPY
+        : Transfer.REWIND;
   }
 
   private static Set<NodeId> candidateNodes(
@@ -401,7 +420,7 @@ public final class RejoinCoordinator {
           cluster,
           node,
           "node.rejoin_queued",
-          "%s waits for its rejoin, because at most %d run at once (FAILOVER_REJOIN_PARALLEL)"
+          "%s waits for its rejoin, because the limit of %d running rejoins is reached (FAILOVER_REJOIN_PARALLEL)"
               .formatted(node.name(), maxParallel));
     }
     return false;

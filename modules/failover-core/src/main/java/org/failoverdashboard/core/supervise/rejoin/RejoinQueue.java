@@ -1,11 +1,11 @@
 package org.failoverdashboard.core.supervise.rejoin;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -16,10 +16,23 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * a returning region.
  *
  * <p>Invariant: a rejoin never waits for a less urgent one, which may be a copy that takes hours.
+ * One that should be short also passes those that have proved long, up to twice the limit. That
+ * bound is needed because only the host can tell whether a rewind turns into a copy.
  */
 final class RejoinQueue {
+  private static final Duration LONG_REJOIN = Duration.ofMinutes(1);
+
+  /** What a rejoin is expected to transfer. */
+  enum Transfer {
+    /** Little or nothing, because a switchover has stopped or quiesced the node. */
+    MINIMAL,
+    REWIND,
+    COPY
+  }
+
   private enum Urgency {
     COMMITS_BLOCKED,
+    SWITCHED_OVER,
     HOST_RESPONDS,
     HOST_UNREACHABLE
   }
@@ -38,28 +51,39 @@ final class RejoinQueue {
           .thenComparing(entry -> entry.cluster().cluster(), Cluster.BY_IMPORTANCE);
 
   private final int limit;
-  private final Set<NodeId> running;
+  private final Map<NodeId, Long> running;
+  private final long nowNanos;
+  private final Map<NodeId, Transfer> transfers = new HashMap<>();
   private final Map<NodeId, Urgency> urgencies = new HashMap<>();
   private final List<Entry> entries = new ArrayList<>();
 
   /**
-   * @param running a live view of the nodes whose command is running
+   * @param running a live view of the start time of each running command
    */
-  RejoinQueue(int limit, Set<NodeId> running) {
+  RejoinQueue(int limit, Map<NodeId, Long> running, long nowNanos) {
     this.limit = limit;
     this.running = running;
+    this.nowNanos = nowNanos;
   }
 
   /**
    * @param earlierAttempts lets unreachable hosts take turns, because each attempt ends in a
    *     timeout
    */
-  void add(ClusterObservations cluster, NodeId node, long earlierAttempts, Attempt attempt) {
+  void add(
+      ClusterObservations cluster,
+      NodeId node,
+      Transfer transfer,
+      long earlierAttempts,
+      Attempt attempt) {
     boolean reachable = cluster.node(node).filter(RejoinSchedule::isReachable).isPresent();
     Urgency urgency = Urgency.HOST_UNREACHABLE;
-    if (reachable) {
-      urgency = areCommitsBlocked(cluster) ? Urgency.COMMITS_BLOCKED : Urgency.HOST_RESPONDS;
+    if (reachable && areCommitsBlocked(cluster)) {
+      urgency = Urgency.COMMITS_BLOCKED;
+    } else if (reachable) {
+      urgency = transfer == Transfer.MINIMAL ? Urgency.SWITCHED_OVER : Urgency.HOST_RESPONDS;
     }
+    transfers.put(node, transfer);
     urgencies.put(node, urgency);
     entries.add(new Entry(cluster, urgency, reachable ? 0 : earlierAttempts, attempt));
   }
@@ -72,8 +96,17 @@ final class RejoinQueue {
   }
 
   boolean hasSlotFor(NodeId node) {
-    return running.stream().filter(other -> urgency(other).compareTo(urgency(node)) <= 0).count()
-        < limit;
+    List<Long> startTimes =
+        running.entrySet().stream()
+            .filter(other -> urgency(other.getKey()).compareTo(urgency(node)) <= 0)
+            .map(Map.Entry::getValue)
+            .toList();
+    if (transfers.get(node) == Transfer.COPY || urgency(node) == Urgency.HOST_UNREACHABLE) {
+      return startTimes.size() < limit;
+    }
+    long longCount =
+        startTimes.stream().filter(it -> nowNanos - it >= LONG_REJOIN.toNanos()).count();
+    return startTimes.size() - Math.min(longCount, limit) < limit;
   }
 
   private Urgency urgency(NodeId node) {

@@ -74,7 +74,9 @@ final class FailoverQueries {
       select stranded.id, incident_id, cluster_id, cluster.term, node_id, passed_over,
              awaits_standby, cluster.primary_node,
              not passed_over and exists (select from failover
-                                         where failover.id = stranded.id and nothing_lost)
+                                         where failover.id = stranded.id and nothing_lost),
+             not passed_over and exists (select from failover
+                                         where failover.id = stranded.id and target = new_primary)
       from stranded join cluster on cluster.id = cluster_id
       where primary_node is not null and not exists (select from failover running
                         where running.cluster_id = cluster.id and running.state = 'RUNNING')
@@ -219,7 +221,8 @@ final class FailoverQueries {
                 new NodeId(row.getObject(5, UUID.class)),
                 row.getBoolean(6),
                 row.getBoolean(7),
-                row.getBoolean(9)));
+                row.getBoolean(9),
+                row.getBoolean(10)));
   }
 
   boolean markRejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException {

@@ -68,6 +68,7 @@ class OperationsIT extends LeaderClusterFixture {
     assertThat(operation(id).state()).isEqualTo(State.COMPLETED);
     assertThat(operation(id).newPrimary()).isEqualTo("heir");
     assertThat(operation(id).endedAt()).isNotNull();
+    assertThat(repository().rejoinCandidates()).singleElement().matches(it -> it.switchedOver());
   }
 
   @Test
