@@ -1,13 +1,18 @@
 package org.failoverdashboard.core.plan;
 
+import java.time.Duration;
+
 /** Stops the quiesced primary of a switchover, so that it writes no WAL that the target lacks. */
 @FunctionalInterface
 public interface PrimaryShutdown {
   /** Leaves the primary running. It is rewound afterwards. */
-  PrimaryShutdown NONE = () -> {};
+  PrimaryShutdown NONE = _ -> {};
 
-  /** Returns when the primary has stopped sending WAL to the target. */
-  void run() throws NodeOperationException, InterruptedException;
+  /**
+   * Returns when the primary has stopped sending WAL to the target, and fails after the limit at
+   * the latest.
+   */
+  void run(Duration limit) throws NodeOperationException, InterruptedException;
 
   /** Starts the login and the checks on the host, without blocking. The server keeps running. */
   default void prepare() {}

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.FailoverStep;
@@ -52,6 +53,7 @@ public final class Switchover {
   private final Time time;
 
   private Runnable resumeClients = () -> {};
+  private WaitTimer pause;
   private boolean quiescing;
   private boolean primaryStopped;
   private boolean primaryReleased;
@@ -74,6 +76,7 @@ public final class Switchover {
     this.listener = listener;
     this.failover = failover;
     this.time = time;
+    this.pause = new WaitTimer(time);
   }
 
   /** Runs the switchover, and rolls it back on failure. */
@@ -116,8 +119,14 @@ public final class Switchover {
       quiescing = true;
       Lsn endLsn = stopWrites(options, prepared);
       attachRemaining(options, prepared, followers);
-      if (prepared.stopsPrimary()) {
-        stopPrimary(options.shutdown());
+      if (options.pauseLimit().hasDeadline()
+          && prepared.relay() == null
+          && !prepared.remaining().isEmpty()) {
+        // The target's commits will wait for these standbys, and no rollback is possible then.
+        followers.awaitPosition(endLsn, () -> checkPause(options));
+      }
+      if (prepared.stopsPrimary() && remainingPause(options).isPositive()) {
+        stopPrimary(options.shutdown(), remainingPause(options));
       }
       requirePromotable(detachTarget(), endLsn);
     } catch (SwitchoverException failure) {
@@ -141,6 +150,7 @@ public final class Switchover {
     SwitchoverPreparation.Result prepared =
         new SwitchoverPreparation(options, primary, failover, nodeOperations, time)
             .run(standbys.stream().filter(node -> !node.equals(target)).toList(), followers);
+    pause = new WaitTimer(time);
     try {
       options.environment().pauseClients();
     } catch (NodeOperationException failure) {
@@ -257,7 +267,7 @@ public final class Switchover {
       standbys.add(relay);
     }
     if (!followers.suffice() && !options.acceptsUnreadyTarget()) {
-      followers.attach(standbys, CONNECT_TIMEOUT, this::confirmLease);
+      followers.attach(standbys, CONNECT_TIMEOUT, () -> checkPause(options));
       followers.require(List.of());
     }
   }
@@ -294,7 +304,10 @@ public final class Switchover {
     try {
       WalTransfer.Progress progress =
           transfer.await(
-              endLsn, limit, STALL_TIMEOUT.multipliedBy(slowLink ? 2 : 1), this::confirmLease);
+              endLsn,
+              limit,
+              STALL_TIMEOUT.multipliedBy(slowLink ? 2 : 1),
+              () -> checkPause(options));
       if (!progress.isComplete()) {
         throw transfer.failure(progress);
       }
@@ -304,7 +317,23 @@ public final class Switchover {
     }
   }
 
-  private void stopPrimary(PrimaryShutdown shutdown)
+  private Duration remainingPause(SwitchoverOptions options) {
+    return options.pauseLimit().deadline().minus(pause.elapsed());
+  }
+
+  /** Runs between the polls of a wait during which writes are paused. */
+  private void checkPause(SwitchoverOptions options)
+      throws SwitchoverException, FailoverLogException {
+    if (!remainingPause(options).isPositive()) {
+      throw new SwitchoverException(
+          SwitchoverRules.LONG_PAUSE_RULE,
+          "%s was not ready after writes had paused for %s, so the switchover could not finish within its limit. Reduce the write load, or switch over manually"
+              .formatted(target.name(), UnitFormat.time(pause.elapsed())));
+    }
+    confirmLease();
+  }
+
+  private void stopPrimary(PrimaryShutdown shutdown, Duration limit)
       throws FailoverLogException, InterruptedException {
     if (shutdown == PrimaryShutdown.NONE) {
       return;
@@ -312,7 +341,7 @@ public final class Switchover {
     confirmLease();
     try {
       primaryStopped = shutdown.isPlanned();
-      shutdown.run();
+      shutdown.run(limit);
     } catch (NodeOperationException failure) {
       // A failing host must not prevent the switchover from it.
       listener.failed(FailoverStep.QUIESCE, primary, failure.reason());

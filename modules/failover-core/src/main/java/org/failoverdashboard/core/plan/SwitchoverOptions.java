@@ -16,6 +16,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 public record SwitchoverOptions(
     SwitchoverPlan plan,
     Set<String> overrides,
+    PauseLimit pauseLimit,
     boolean distantFollowers,
     SlotHandover slots,
     PrimaryShutdown shutdown,
@@ -42,16 +43,29 @@ public record SwitchoverOptions(
 
   /** Creates the options for a cluster without host access, poolers or logical slots. */
   public SwitchoverOptions(SwitchoverPlan plan) {
-    this(plan, Set.of(), false, SlotHandover.NONE, PrimaryShutdown.NONE, Environment.NONE);
+    this(
+        plan,
+        Set.of(),
+        PauseLimit.DEFAULT,
+        false,
+        SlotHandover.NONE,
+        PrimaryShutdown.NONE,
+        Environment.NONE);
   }
 
   SwitchoverOptions withNodesOf(Cluster cluster) {
     return new SwitchoverOptions(
-        plan.withNodesOf(cluster), overrides, distantFollowers, slots, shutdown, environment);
+        plan.withNodesOf(cluster),
+        overrides,
+        pauseLimit,
+        distantFollowers,
+        slots,
+        shutdown,
+        environment);
   }
 
   boolean acceptsLongPause() {
-    return overrides.contains(SwitchoverRules.LONG_PAUSE_RULE);
+    return pauseLimit.equals(PauseLimit.NONE);
   }
 
   boolean acceptsUnreadyTarget() {

@@ -170,7 +170,7 @@ final class SwitchoverPreparation {
       throw transfer.failure(progress);
     }
     Duration pause = progress.total();
-    if (pause.compareTo(SwitchoverForecast.MAX_CATCH_UP) > 0 && !options.acceptsLongPause()) {
+    if (pause.compareTo(options.pauseLimit().catchUp()) > 0) {
       throw new SwitchoverException(
           SwitchoverRules.LONG_PAUSE_RULE,
           "%s cannot catch up while writes continue, so they would pause for about %s. Reduce the write load, or override %s"

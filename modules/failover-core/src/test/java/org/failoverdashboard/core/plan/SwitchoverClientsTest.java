@@ -50,7 +50,7 @@ final class SwitchoverClientsTest extends LivingPrimary
 
   @Test
   void stopsThePrimaryWhileTheTargetStillStreams() throws InterruptedException {
-    shutdown = () -> world.log.add("stop alpha");
+    shutdown = _ -> world.log.add("stop alpha");
 
     assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
     assertThat(world.log)
@@ -60,7 +60,7 @@ final class SwitchoverClientsTest extends LivingPrimary
   @Test
   void switchoverCompletesEvenIfPrimaryCannotBeStopped() throws InterruptedException {
     shutdown =
-        () -> {
+        _ -> {
           throw new NodeOperationException(false, "no route to host");
         };
 
@@ -71,7 +71,13 @@ final class SwitchoverClientsTest extends LivingPrimary
     return switchover()
         .begin(
             new SwitchoverOptions(
-                LivingWorld.options(cluster).plan(), Set.of(), false, this, shutdown, this));
+                LivingWorld.options(cluster).plan(),
+                Set.of(),
+                PauseLimit.DEFAULT,
+                false,
+                this,
+                shutdown,
+                this));
   }
 
   @Override

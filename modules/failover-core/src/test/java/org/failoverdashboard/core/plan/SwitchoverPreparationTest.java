@@ -15,6 +15,7 @@ final class SwitchoverPreparationTest extends LivingPrimary
     implements SwitchoverOptions.Environment {
   private static final long SEGMENT_BYTES = 16 << 20;
 
+  private PauseLimit pauseLimit = PauseLimit.DEFAULT;
   private @Nullable String loginError;
   private @Nullable String interruption;
 
@@ -114,6 +115,33 @@ final class SwitchoverPreparationTest extends LivingPrimary
 
     world.state = "RUNNING";
     assertThat(switchOver("long-pause")).isInstanceOf(FailoverResult.Completed.class);
+  }
+
+  @Test
+  void pauseLimitRefusesALongerBacklogBeforeWritesStop() throws InterruptedException {
+    cluster.standbyNames("beta").writes("alpha", 1000);
+    lagBySeconds(300);
+    pauseLimit = PauseLimit.of(Duration.ofSeconds(30));
+
+    assertEndsUnnoticed("long-pause", "would pause for about");
+  }
+
+  @Test
+  void pauseLimitAcceptsABacklogThatFits() throws InterruptedException {
+    cluster.standbyNames("beta").writes("alpha", 1000);
+    // About 15 s remain after the preparation, which is more than the default accepts.
+    lagBySeconds(43);
+    pauseLimit = PauseLimit.of(Duration.ofSeconds(30));
+
+    assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
+  }
+
+  @Test
+  void pauseLimitRefusesSlowReplay() throws InterruptedException {
+    replayBacklog("beta", 3_000_000, 10_000);
+    pauseLimit = PauseLimit.of(Duration.ofSeconds(30));
+
+    assertEndsUnnoticed("long-pause", "to replay");
   }
 
   @Test
@@ -219,6 +247,7 @@ final class SwitchoverPreparationTest extends LivingPrimary
             new SwitchoverOptions(
                 LivingWorld.options(cluster).plan(),
                 Set.of(overrides),
+                Set.of(overrides).contains("long-pause") ? PauseLimit.NONE : pauseLimit,
                 true,
                 SlotHandover.NONE,
                 PrimaryShutdown.NONE,

@@ -1,6 +1,8 @@
 package org.failoverdashboard.core.supervise.operations;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -137,7 +139,7 @@ final class CleanShutdown implements PrimaryShutdown {
    * another standby.
    */
   @Override
-  public void run() throws NodeOperationException, InterruptedException {
+  public void run(Duration limit) throws NodeOperationException, InterruptedException {
     long startNanos = context.time().nanoTime();
     if (cannotPrepare()) {
       if (!mayRunUnprepared) {
@@ -156,7 +158,7 @@ final class CleanShutdown implements PrimaryShutdown {
       if (stopResult != null) {
         throw stopFailure(stopResult.cause());
       }
-      Duration timeout = timeout();
+      Duration timeout = Collections.min(List.of(timeout(), limit));
       if (context.time().nanoTime() - startNanos >= timeout.toNanos()) {
         throw stopFailure("it was still running after " + UnitFormat.time(timeout));
       }

@@ -143,6 +143,7 @@ public final class OperationRunner {
         new SwitchoverOptions(
             plan,
             operation.lifts(),
+            operation.pauseLimit(),
             distant && followerRoundTrip.compareTo(DISTANT_ROUND_TRIP) >= 0,
             slots,
             shutdown,

@@ -1,10 +1,13 @@
 package org.failoverdashboard.core.supervise.operations;
 
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.core.domain.SwitchoverRules;
+import org.failoverdashboard.core.plan.PauseLimit;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param lifts the ids of the overridden guards
  * @param approved whether a second user approved possible data loss
  * @param across the state of a switchover to another cluster; otherwise null
+ * @param maxPause how long a switchover may pause writes; null if its overrides decide
  */
 public record PendingOperation(
     UUID id,
@@ -27,7 +31,8 @@ public record PendingOperation(
     Actor by,
     String reason,
     boolean approved,
-    @Nullable ClusterSwitchover across) {
+    @Nullable ClusterSwitchover across,
+    @Nullable Duration maxPause) {
 
   public enum Kind {
     SWITCHOVER,
@@ -49,7 +54,7 @@ public record PendingOperation(
       Set<String> overrides,
       Actor actor,
       String reason) {
-    this(id, cluster, kind, target, overrides, actor, reason, false, null);
+    this(id, cluster, kind, target, overrides, actor, reason, false, null, null);
   }
 
   public PendingOperation {
@@ -67,7 +72,16 @@ public record PendingOperation(
         by,
         reason,
         approved,
-        new ClusterSwitchover(Objects.requireNonNull(across).to(), begun));
+        new ClusterSwitchover(Objects.requireNonNull(across).to(), begun),
+        maxPause);
+  }
+
+  /** A maximum also applies if the rule {@code long-pause} is overridden. */
+  public PauseLimit pauseLimit() {
+    if (maxPause != null) {
+      return PauseLimit.of(maxPause);
+    }
+    return lifts.contains(SwitchoverRules.LONG_PAUSE_RULE) ? PauseLimit.NONE : PauseLimit.DEFAULT;
   }
 
   /** Returns the request in the form that the rules use. */

@@ -352,6 +352,7 @@ class OperationRunnerTest {
         Actor.person("admin"),
         "because",
         approved,
+        null,
         null);
   }
 

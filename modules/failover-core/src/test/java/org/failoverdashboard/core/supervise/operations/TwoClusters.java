@@ -189,7 +189,8 @@ abstract class TwoClusters implements ManagerClient {
             Actor.person("admin"),
             "why",
             false,
-            new ClusterSwitchover(WEST, begun, overdue)));
+            new ClusterSwitchover(WEST, begun, overdue),
+            null));
     supervisor.evaluate();
     assertThat(fixture.servers.log).isEmpty();
   }

@@ -4,6 +4,7 @@ import static org.failoverdashboard.failover.internal.repository.LeaseGuardedSta
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -51,7 +52,8 @@ public final class PendingOperationStore {
       select id, cluster_id, kind, target, lifts, ordered_kind, ordered_by, reason,
              answer is not distinct from 'APPROVED' as approved,
              successor, step, incident_id, step_leader, followed_host, followed_port, followed_slot,
-             expires_at <= clock_timestamp() as late
+             expires_at <= clock_timestamp() as late,
+             (select max_pause_ms from region_move where id = operation.parent_id) as max_pause_ms
       from operation
       where ended_at is null and successor is not null and %2$s > clock_timestamp()
         or %1$s and id not in (select id from overtaken)
@@ -182,6 +184,7 @@ public final class PendingOperationStore {
 
   private static PendingOperation readOperation(ResultSet row) throws SQLException {
     UUID targetId = row.getObject("target", UUID.class);
+    Long maxPauseMs = row.getObject("max_pause_ms", Long.class);
     return new PendingOperation(
         row.getObject("id", UUID.class),
         new ClusterId(row.getObject("cluster_id", UUID.class)),
@@ -191,7 +194,8 @@ public final class PendingOperationStore {
         new Actor(row.getString("ordered_kind"), row.getString("ordered_by")),
         row.getString("reason"),
         row.getBoolean("approved"),
-        readClusterSwitchover(row));
+        readClusterSwitchover(row),
+        maxPauseMs == null ? null : Duration.ofMillis(maxPauseMs));
   }
 
   private static @Nullable ClusterSwitchover readClusterSwitchover(ResultSet row)

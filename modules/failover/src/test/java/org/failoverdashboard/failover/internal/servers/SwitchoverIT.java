@@ -1,6 +1,7 @@
 package org.failoverdashboard.failover.internal.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.failoverdashboard.failover.internal.LabServers.awaitQueryResult;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
 import static org.failoverdashboard.failover.internal.LabServers.queryValue;
@@ -42,6 +43,7 @@ import org.failoverdashboard.core.plan.FailoverProgress;
 import org.failoverdashboard.core.plan.FailoverResult;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.core.plan.PauseLimit;
 import org.failoverdashboard.core.plan.PrimaryShutdown;
 import org.failoverdashboard.core.plan.SlotHandover;
 import org.failoverdashboard.core.plan.StepTimeouts;
@@ -79,6 +81,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SwitchoverIT {
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(5);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(12);
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
 
   private final SystemTime time = new SystemTime();
@@ -154,6 +157,57 @@ class SwitchoverIT {
       assertThat(queryValue(primary, "show synchronous_standby_names")).isEqualTo(names);
       assertThat(queryValue(primary, "show default_transaction_read_only")).isEqualTo("off");
       assertThat(target.isPrimary()).isFalse();
+    }
+  }
+
+  @Test
+  void rollsBackWithinThePauseLimitIfTheBacklogGrowsAfterThePreparation() throws Exception {
+    assertThat(switchOverWithLateBacklog(false, 12))
+        .isInstanceOfSatisfying(
+            FailoverResult.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("long-pause"));
+  }
+
+  @Test
+  void completesWithinThePauseLimitIfTheBacklogFits() throws Exception {
+    assertThat(switchOverWithLateBacklog(true, 1)).isInstanceOf(FailoverResult.Completed.class);
+  }
+
+  /**
+   * Slows the links to 400 kB/s and adds WAL just before writes stop. Checks the client's pause.
+   */
+  private FailoverResult switchOverWithLateBacklog(boolean synchronous, int megabytes)
+      throws Exception {
+    try (LabCluster lab = startLab(synchronous);
+        LabWriter writer = LabWriter.start(lab, WRITE_INTERVAL, TIMEOUT, time)) {
+      LabNode primary = lab.nodes().get(0);
+      LabNode target = lab.nodes().get(1);
+      await(() -> writer.acknowledged().size() > 20);
+      SwitchoverOptions.Environment burst =
+          new SwitchoverOptions.Environment() {
+            @Override
+            public void pauseClients() {
+              primary.replicationProxy().fault(LinkFault.throttled(400_000));
+              assertThatCode(() ->
+                      execute(
+                          primary,
+                          "set synchronous_commit = local; select pg_logical_emit_message(true, 'load', repeat('x', %d))"
+                              .formatted(megabytes << 20)))
+                  .doesNotThrowAnyException();
+            }
+          };
+
+      FailoverResult result =
+          runSwitchover(lab, primary, target, PauseLimit.of(MAX_PAUSE), burst, synchronous);
+
+      int before = writer.acknowledged().size();
+      await(() -> writer.acknowledged().size() > before + 20);
+      Duration pause = writer.longestGap().orElseThrow().length();
+      OUT.printf("backlog of %d MB: writes paused for %d ms%n", megabytes, pause.toMillis());
+      assertThat(pause).isLessThan(MAX_PAUSE);
+      assertThat(writer.lostRows(result instanceof FailoverResult.Completed ? target : primary))
+          .isEmpty();
+      primary.replicationProxy().heal();
+      return result;
     }
   }
 
@@ -250,8 +304,24 @@ class SwitchoverIT {
         time);
   }
 
-  /** Includes the steps for long links. */
   private FailoverResult runSwitchover(LabCluster lab, LabNode from, LabNode to)
+      throws SQLException, InterruptedException {
+    return runSwitchover(
+        lab, from, to, PauseLimit.DEFAULT, SwitchoverOptions.Environment.NONE, false);
+  }
+
+  /**
+   * Includes the steps for long links.
+   *
+   * @param lateFollowers whether the other standbys can move only after writes have stopped
+   */
+  private FailoverResult runSwitchover(
+      LabCluster lab,
+      LabNode from,
+      LabNode to,
+      PauseLimit pauseLimit,
+      SwitchoverOptions.Environment environment,
+      boolean lateFollowers)
       throws SQLException, InterruptedException {
     Node primary = node(from);
     Cluster cluster =
@@ -294,17 +364,18 @@ class SwitchoverIT {
             List.of(),
             standbys,
             standbys,
-            new SwitchoverPlan.Quorum(needed, standbys),
+            new SwitchoverPlan.Quorum(needed, lateFollowers ? followers : standbys),
             new SwitchoverPlan.Quorum(needed, followers));
     return new Switchover(claim, node(to), nodeOperations, report, failover, time)
         .begin(
             new SwitchoverOptions(
                 plan,
                 Set.of(),
+                pauseLimit,
                 needed > 0,
                 SlotHandover.NONE,
                 PrimaryShutdown.NONE,
-                SwitchoverOptions.Environment.NONE));
+                environment));
   }
 
   private void await(java.util.function.BooleanSupplier condition) {
