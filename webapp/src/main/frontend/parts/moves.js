@@ -31,18 +31,20 @@ const look = (table, state) => {
 
 export const moveBadge = ({ state }) => badge(look(MOVE, state));
 export const movePath = ({ id }) => path(`/moves/${encodeURIComponent(id)}`);
+/** A policy starts an automatic evacuation, which leaves the region open. */
+const isAutomatic = (kind, by) => kind === "EVACUATE" && by?.kind === "rule";
 const TITLES = { EVACUATE: (place) => `Evacuate ${place}`, RETURN: (place) => `Fail back to ${place}`, LOSS: (place) => `Primary failures in ${place}` };
-export const moveTitle = ({ kind, drill, place }) => `${drill ? "Drill: " : ""}${TITLES[kind](place)}`;
+export const moveTitle = ({ kind, drill, place, ordered_by: by }) => `${drill ? "Drill: " : ""}${TITLES[kind](place)}${isAutomatic(kind, by) ? " automatically" : ""}`;
 
 /** Returns the text before and after the start time. */
 export const begun = ({ kind, reason, ordered_by: by }) => (kind === "LOSS" ? ["detected ", `: ${reason}`] : ["requested ", ` by ${by.name}: ${reason}`]);
 
 /** Lists the available controls. A region outage has none. */
-export function choices({ kind, state, closed, clusters }) {
+export function choices({ kind, state, closed, clusters, ordered_by: by }) {
   if (kind === "LOSS") return [];
   // Retry is offered early because other clusters may wait a long time. A primary can also return to an evacuated
   // region.
-  const left = clusters.some((each) => each.state === "LEFT") && (closed || kind === "RETURN");
+  const left = clusters.some((each) => each.state === "LEFT") && (closed || kind === "RETURN" || isAutomatic(kind, by));
   const emptied = closed && ["DONE", "LEFT_BEHIND"].includes(state);
   const held = state === "HELD";
   const moving = clusters.some((each) => each.state === "MOVING");

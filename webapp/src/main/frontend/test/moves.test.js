@@ -17,6 +17,12 @@ test("a deliberate outage is titled as a drill", () => {
   assert.equal(moveTitle({ ...loss, place: "eu", drill: false }), "Primary failures in eu");
 });
 
+test("an automatic evacuation says so, and can be retried although its region is open", () => {
+  const move = { kind: "EVACUATE", place: "eu", closed: false, state: "LEFT_BEHIND", clusters: [{ state: "LEFT" }], ordered_by: { kind: "rule" } };
+  assert.equal(moveTitle(move), "Evacuate eu automatically");
+  assert.deepEqual(choices(move), ["try-again"]);
+});
+
 test("retry is offered while other clusters are queued", () => {
   const waits = [{ state: "MOVED" }, { state: "WAITING" }];
   const left = [{ state: "LEFT" }, { state: "WAITING" }];

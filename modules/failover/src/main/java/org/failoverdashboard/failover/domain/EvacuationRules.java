@@ -19,10 +19,18 @@ public final class EvacuationRules {
   /** Each attempt that is rolled back has interrupted writes for nothing. */
   public static final int MAX_ATTEMPTS = 3;
 
-  /** A longer predicted pause needs an operator's decision. */
+  /** A longer pause needs an operator's decision. */
   public static final Duration MAX_PAUSE = Duration.ofSeconds(30);
 
+  private static final Duration RETRY_STEP = Duration.ofSeconds(15);
+  private static final int MAX_RETRY_STEPS = 20;
+
   private EvacuationRules() {}
+
+  /** Grows with the attempts, because even a failed preparation loads the degraded links. */
+  public static Duration retryDelay(int attempts) {
+    return RETRY_STEP.multipliedBy(Math.min(attempts, MAX_RETRY_STEPS));
+  }
 
   /** A degraded link or node is never a reason to move, nor is a fault of unknown location. */
   public static boolean isDue(Cluster cluster, RecordedDegradation recorded) {

@@ -310,6 +310,7 @@ public record DefaultRegionMoveService(
             .anyMatch(
                 row -> isFailingBack(failback.move(), row.member(), evacuation.move().orderedAt()))
         && allMoves.stream()
+            .filter(it -> !it.isAutomatic())
             .map(Stored::move)
             .filter(move -> move.kind() == Kind.EVACUATE)
             .filter(move -> !Collections.disjoint(move.regions(), failback.move().regions()))
@@ -454,7 +455,13 @@ public record DefaultRegionMoveService(
   @Override
   public void retry(UUID id, Actor actor) {
     Stored move = requireMove(id);
-    if (move.move().kind() == Kind.EVACUATE && !move.move().closed()) {
+    if (store.isObsolete(move)) {
+      throw new InventoryConflictException(
+          "",
+          "Move %s cannot be retried, because the degradation has ended or %s was evacuated manually. See the region's page."
+              .formatted(id, move.move().place()));
+    }
+    if (move.move().kind() == Kind.EVACUATE && !move.isAutomatic() && !move.move().closed()) {
       throw new InventoryConflictException(
           "", move.move().place() + " is open again. Start a new evacuation.");
     }

@@ -52,10 +52,16 @@ public record RegionMoveExecutor(
     SnapshotFactory snapshotFactory,
     PreflightChecks preflightChecks,
     SlotCopies slotCopies,
+    AutomaticEvacuation policy,
     Leadership leadership) {
 
   /** Each switchover interrupts writes, and clusters may share hosts. */
   private static final int MAX_CONCURRENCY = 8;
+
+  /**
+   * The switchovers of an automatic evacuation share the degraded links, even if they are overdue.
+   */
+  private static final int MAX_DEGRADED_CONCURRENCY = 4;
 
   /**
    * Between near regions an undisturbed switchover has ended before
@@ -89,11 +95,11 @@ public record RegionMoveExecutor(
       List<Stored> recentMoves = store.read(RegionMoveStore.RECENT_CLAUSE);
       Set<String> busyHosts = busyHosts(recentMoves);
       for (Stored move : recentMoves.stream().filter(it -> it.move().endedAt() == null).toList()) {
-        if (move.move().kind() == Kind.RETURN) {
-          store.markFailedBack(move);
+        if (move.move().kind() == Kind.RETURN || move.isAutomatic()) {
+          store.markArrived(move);
         }
         boolean allMoved = move.count(State.MOVED) == move.rows().size();
-        if (allMoved || (!move.move().held() && !advanceMove(move, busyHosts))) {
+        if (allMoved || !advanceMove(move, busyHosts)) {
           store.end(move, List.of());
         }
       }
@@ -108,6 +114,12 @@ public record RegionMoveExecutor(
 
   /** Submits the next switchovers. Returns false if no work is left. */
   private boolean advanceMove(Stored move, Set<String> busyHosts) {
+    if (store.isObsolete(move)) {
+      return move.count(State.MOVING) > 0;
+    }
+    if (move.move().held()) {
+      return true;
+    }
     // A waiting cluster must not block the retries of others.
     return submitNextSwitchovers(move, busyHosts) > 0
         || retryFailedClusters(move)
@@ -141,6 +153,10 @@ public record RegionMoveExecutor(
   private long submitNextSwitchovers(Stored move, Set<String> busyHosts) {
     long runningCount = move.rows().stream().filter(Row::isMoving).count();
     int maxConcurrent = concurrencyLimit(move.move().clusters());
+    if (move.isAutomatic()) {
+      long overdueCount = move.count(State.MOVING) - runningCount;
+      maxConcurrent = (int) Math.min(maxConcurrent, MAX_DEGRADED_CONCURRENCY - overdueCount);
+    }
     for (Row row : move.rows()) {
       boolean canStart =
           runningCount < maxConcurrent
@@ -215,7 +231,9 @@ public record RegionMoveExecutor(
   private boolean retryFailedClusters(Stored move) {
     boolean retryPending = false;
     for (Row row : move.rows()) {
-      if (row.member().state() == State.LEFT && row.attempt() % MAX_ATTEMPTS != 0) {
+      if (row.member().state() == State.LEFT && move.isAutomatic()) {
+        retryPending |= policy.retry(move, row);
+      } else if (row.member().state() == State.LEFT && row.attempt() % MAX_ATTEMPTS != 0) {
         boolean movable = canMove(move.move(), row.home(), move.overrides());
         if (movable) {
           store.retry(move, row);
@@ -254,6 +272,9 @@ public record RegionMoveExecutor(
 
   /** Submits the switchover. Returns false if it was rejected. */
   private boolean submitSwitchover(Stored stored, Row row) {
+    if (stored.isAutomatic()) {
+      return policy.submit(stored, row, request -> submit(stored, row, request));
+    }
     RegionMove move = stored.move();
     boolean isFailback = move.kind() == Kind.RETURN;
     return inventory
@@ -266,14 +287,15 @@ public record RegionMoveExecutor(
                 stored.overrides(),
                 Submission.reason(
                     (isFailback ? "failing back " : "evacuating ") + move.place(), move.reason())))
-        .map(request ->
-            operationService
-                .submitFor(
-                    new OperationParent(OperationParent.Type.MOVE, move.id(), row.attempt()),
-                    request,
-                    move.orderedBy(),
-                    stored.responsible())
-                .id())
+        .map(request -> submit(stored, row, request).id())
         .isPresent();
+  }
+
+  private Submission submit(Stored stored, Row row, OperationService.Request request) {
+    return operationService.submitFor(
+        new OperationParent(OperationParent.Type.MOVE, stored.move().id(), row.attempt()),
+        request,
+        stored.move().orderedBy(),
+        stored.responsible());
   }
 }

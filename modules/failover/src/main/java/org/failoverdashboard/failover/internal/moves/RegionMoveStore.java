@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class RegionMoveStore {
   static final String ALL_CLAUSE = "order by id desc limit 100";
   static final String BY_ID_CLAUSE = "where id = ?";
+  static final String BY_DEGRADATION_CLAUSE = "where degradation_id = ?";
   static final String RUNNING_CLAUSE = "where ended_at is null order by id";
 
   /** Also those whose last old primary may not be a standby yet. */
@@ -104,6 +105,8 @@ public final class RegionMoveStore {
              case when loss.id is not null then 'its primary failed and was replaced: ' || loss.reason
                   when operation.state = 'EXPIRED' then 'no leader instance started it in time'
                   when operation.id is not null then operation.outcome
+                  when member.obstacle is not null and not coalesce(member.arrived, place.there)
+                    then member.obstacle
                   when move.kind = 'RETURN' and home.id is null and not place.there
                     then 'its original primary is no longer in the inventory'
                   when not member.arrived and move.ended_at is null
@@ -162,7 +165,7 @@ public final class RegionMoveStore {
   private static final String SET_ARRIVED_SQL =
       "update region_move_cluster set arrived = ? where move_id = ? and cluster_id = ?";
 
-  private static final String MARK_FAILED_BACK_SQL =
+  private static final String MARK_ARRIVED_SQL =
       """
       update region_move_cluster set arrived = true
       where move_id = ? and cluster_id = any (?::uuid[]) and arrived is null
@@ -184,7 +187,7 @@ public final class RegionMoveStore {
         join cluster on cluster.primary_node = node.id
         left join region_move_cluster member
           on member.move_id = move.id and member.cluster_id = cluster.id
-      where move.kind = 'EVACUATE' and move.ended_at is null
+      where move.kind = 'EVACUATE' and move.ended_at is null and move.degradation_id is null
         and (member.move_id is null or member.arrived)
       on conflict (move_id, cluster_id) do update
         set arrived = null, attempt = region_move_cluster.attempt + 1
@@ -331,8 +334,21 @@ public final class RegionMoveStore {
     }
   }
 
-  /** A move with its clusters. */
-  record Stored(RegionMove move, Set<String> responsible, List<String> overrides, List<Row> rows) {
+  /**
+   * A move with its clusters.
+   *
+   * @param degradation the degradation that started an automatic evacuation; otherwise null
+   */
+  record Stored(
+      RegionMove move,
+      Set<String> responsible,
+      List<String> overrides,
+      List<Row> rows,
+      @Nullable UUID degradation) {
+    boolean isAutomatic() {
+      return degradation != null;
+    }
+
     long count(State state) {
       return rows.stream().filter(row -> row.member().state() == state).count();
     }
@@ -455,14 +471,14 @@ public final class RegionMoveStore {
     database.update(ADD_NEW_PRIMARIES_SQL);
   }
 
-  /** Marks clusters as failed back, so that this move ignores their later changes. */
-  void markFailedBack(Stored move) {
+  /** Marks the moved clusters as arrived, so that this move ignores their later changes. */
+  void markArrived(Stored move) {
     String[] arrivedClusterIds =
         move.rows().stream()
             .filter(row -> row.member().state() == State.MOVED)
             .map(row -> row.home().cluster().value().toString())
             .toArray(String[]::new);
-    database.update(MARK_FAILED_BACK_SQL, move.move().id(), arrivedClusterIds);
+    database.update(MARK_ARRIVED_SQL, move.move().id(), arrivedClusterIds);
   }
 
   /**
@@ -481,6 +497,15 @@ public final class RegionMoveStore {
         event, "update region_move set held = ? where id = ? and ended_at is null", paused, id);
   }
 
+  /** Whether an automatic evacuation's degradation has ended, or a user has closed its region. */
+  boolean isObsolete(Stored move) {
+    return move.isAutomatic()
+        && (database
+                .list("select from degradation where id = ?", _ -> true, move.degradation())
+                .isEmpty()
+            || closedRegions().contains(move.move().place()));
+  }
+
   void restart(UUID id, DomainEvent event) {
     database.change(event, "update region_move set ended_at = null, held = false where id = ?", id);
   }
@@ -493,8 +518,7 @@ public final class RegionMoveStore {
   }
 
   /**
-   * @param clause {@link #ALL_CLAUSE}, {@link #BY_ID_CLAUSE}, {@link #RUNNING_CLAUSE}, {@link
-   *     #RECENT_CLAUSE} or {@link #ACTIVE_EVACUATIONS_CLAUSE}
+   * @param clause one of the clauses that this class declares
    */
   List<Stored> read(String clause, Object... parameters) {
     return database.call(connection -> {
@@ -559,7 +583,11 @@ public final class RegionMoveStore {
             endedAt,
             members);
     return new Stored(
-        move, Set.copyOf(readTextArray(row, "responsible")), readTextArray(row, "overrides"), rows);
+        move,
+        Set.copyOf(readTextArray(row, "responsible")),
+        readTextArray(row, "overrides"),
+        rows,
+        row.getObject("degradation_id", UUID.class));
   }
 
   private static Row readRow(ResultSet row) throws SQLException {

@@ -92,7 +92,7 @@ public final class Admission {
       case MOVE ->
           "select from region_move where id = ? and ended_at is null and not held for share";
       case JOB -> "select from maintenance_job where id = ? and state = 'RUNNING'";
-      case DEGRADATION -> "select from degradation where id = ?";
+
       case SCHEDULE -> ScheduledSwitchoverStore.SUBMIT_SQL;
       case DRILL -> "select from operation drill where id = ? and " + DrillSwitchback.IS_LATEST_SQL;
     };

@@ -15,7 +15,6 @@ public record OperationParent(Type type, UUID id, long attempt) {
     MOVE,
     JOB,
     SCHEDULE,
-    DRILL,
-    DEGRADATION
+    DRILL
   }
 }

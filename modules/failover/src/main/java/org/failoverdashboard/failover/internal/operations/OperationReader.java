@@ -124,11 +124,12 @@ public final class OperationReader {
     String sql =
         """
         select cluster_id from (
-          select distinct on (failover.cluster_id) failover.cluster_id, parent_type
+          select distinct on (failover.cluster_id) failover.cluster_id, parent_type, parent_id
             from failover join operation using (id)
            where failover.state = 'COMPLETED' and failover.ended_at > clock_timestamp() - interval '24 h'
            order by failover.cluster_id, term desc) latest
-         where parent_type = 'DEGRADATION'
+         where parent_type = 'DEGRADATION' -- written by release 0.2.0
+            or parent_id in (select id from region_move where degradation_id is not null)
         """;
     return Set.copyOf(database.list(sql, row -> new ClusterId(row.getObject(1, UUID.class))));
   }

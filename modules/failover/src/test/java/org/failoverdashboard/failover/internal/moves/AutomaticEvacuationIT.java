@@ -12,18 +12,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.UuidV7;
+import org.failoverdashboard.core.plan.PauseLimit;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.core.supervise.operations.PendingOperation;
 import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMoveService;
-import org.failoverdashboard.failover.internal.network.AutomaticEvacuation;
+import org.failoverdashboard.failover.internal.Batchers;
 import org.failoverdashboard.failover.internal.network.DegradationMonitor;
 import org.failoverdashboard.failover.internal.network.DegradationStore;
 import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
+import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
+import org.failoverdashboard.failover.internal.repository.PendingOperationStore;
 import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.links.FaultLocation;
 import org.failoverdashboard.monitoring.api.links.LinkHealth;
@@ -82,7 +88,11 @@ class AutomaticEvacuationIT extends MovedClusters implements LinkHealth {
     pass(20);
     startLeader();
     pass(20);
+    assertThat(submitted()).hasSize(1);
+    completeSwitchovers();
 
+    assertThat(onlyMove().state()).isEqualTo(RegionMove.Progress.DONE);
+    assertThat(onlyMove().closed()).isFalse();
     assertThat(submitted()).extracting(Operation::target).containsExactlyInAnyOrder("us1", "us2");
     assertThat(submitted()).allMatch(it -> it.kind() == Operation.Kind.SWITCHOVER);
     assertThat(store.closedRegions()).isEmpty();
@@ -100,17 +110,16 @@ class AutomaticEvacuationIT extends MovedClusters implements LinkHealth {
 
     assertThat(submitted()).isEmpty();
     assertThat(action()).contains("no healthy standby");
+
+    destinationHealthy = true;
+    pass(14);
+    assertThat(action()).endsWith("is running.");
   }
 
   @Test
   void doesNotMoveAPrimaryAgain() throws SQLException {
-    measure(REGION, true, 80);
-    for (Operation operation : submitted()) {
-      int number = Integer.parseInt(operation.cluster().substring(1));
-      startFailover(operation.id(), number, remoteNodeId(number));
-      completeFailover(operation.id());
-      primary(number, remoteNodeId(number));
-    }
+    startEvacuation();
+    completeSwitchovers();
     measure(FaultLocation.region("us"), true, 90);
 
     assertThat(submitted()).hasSize(3);
@@ -119,14 +128,131 @@ class AutomaticEvacuationIT extends MovedClusters implements LinkHealth {
 
   @Test
   void stopsAfterThreeRollbacks() throws SQLException {
-    measure(REGION, true, 80);
-    for (int round = 0; round < 5; round++) {
-      execute(
-          "update operation set ended_at = now() - interval '1 h', ended_as = 'ABANDONED', outcome = 'rolled back'");
-      pass(10);
-    }
+    startEvacuation();
+    failSwitchovers(true);
     assertThat(submitted()).hasSize(3 * 3);
     assertThat(action()).contains("rolled back");
+    assertThat(onlyMove().state()).isEqualTo(RegionMove.Progress.LEFT_BEHIND);
+
+    moves.retry(onlyMove().id(), ANN);
+    completeSwitchovers();
+    assertThat(onlyMove().state()).isEqualTo(RegionMove.Progress.DONE);
+  }
+
+  @Test
+  void failedPreparationsDoNotCountAsRollbacks() throws SQLException {
+    startEvacuation();
+    failSwitchovers(false);
+
+    assertThat(submitted()).hasSizeGreaterThan(3 * 3);
+    assertThat(onlyMove().state()).isEqualTo(RegionMove.Progress.MOVING);
+  }
+
+  @Test
+  void waitsBeforeItRetries() throws SQLException {
+    startEvacuation();
+    for (int number = 1; number <= 3; number++) {
+      endOperation(number, "REFUSED", homeNodeId(number));
+      pass(12);
+    }
+
+    assertThat(submitted()).hasSize(3);
+    assertThat(action()).contains("will be retried");
+  }
+
+  @Test
+  void userCanPauseResumeAndEndTheMove() throws SQLException {
+    startEvacuation();
+    moves.setPaused(onlyMove().id(), true, ANN);
+    completeSwitchovers();
+    assertThat(submitted()).hasSize(1);
+    assertThat(action()).contains("paused");
+
+    moves.setPaused(onlyMove().id(), false, ANN);
+    pass(2);
+    moves.setPaused(onlyMove().id(), true, ANN);
+    completeSwitchovers();
+    moves.end(onlyMove().id(), ANN);
+    pass(20);
+    assertThat(submitted()).hasSize(2);
+    assertThat(onlyMove().state()).isEqualTo(RegionMove.Progress.LEFT_BEHIND);
+  }
+
+  @Test
+  void moveWaitsWhileTheFaultIsNotSeenAndEndsWithIt() throws SQLException {
+    startEvacuation();
+    measure(REGION, false, 6);
+    completeSwitchovers();
+    assertThat(onlyMove().clusters().getLast().said()).contains("latest measurements");
+
+    faults = List.of();
+    pass(60);
+    assertThat(submitted()).hasSize(1);
+    assertThat(onlyMove().state()).isEqualTo(RegionMove.Progress.LEFT_BEHIND);
+    assertThatThrownBy(() -> moves.retry(onlyMove().id(), ANN))
+        .hasMessageContaining("degradation has ended");
+  }
+
+  @Test
+  void clusterThatBecomesEligibleLaterJoinsTheSameMove() throws SQLException {
+    patroniClusters.add(clusterId(3));
+    startEvacuation();
+    completeSwitchovers();
+    patroniClusters.clear();
+    completeSwitchovers();
+
+    assertThat(onlyMove().clusters())
+        .hasSize(3)
+        .allMatch(it -> it.state() == RegionMove.State.MOVED);
+  }
+
+  @Test
+  void manualEvacuationReplacesTheMove() throws SQLException {
+    destinationHealthy = false;
+    startEvacuation();
+    UUID automatic = onlyMove().id();
+    startMove(RegionMove.Kind.EVACUATE);
+    pass(4);
+
+    assertThat(move(automatic).move().endedAt()).isNotNull();
+    assertThat(submitted()).singleElement().matches(it -> it.target() == null);
+  }
+
+  @Test
+  void earlierReleaseCannotAddClustersToTheMove() throws SQLException {
+    patroniClusters.add(clusterId(3));
+    startEvacuation();
+    execute(
+        "insert into region_move_cluster (move_id, cluster_id, turn, home) values ('%s', '%s', 3, '%s')"
+            .formatted(onlyMove().id(), clusterId(3).value(), homeNodeId(3)));
+
+    assertThat(onlyMove().clusters()).hasSize(2);
+  }
+
+  @Test
+  void switchoverReceivesThePauseLimit() throws Exception {
+    startEvacuation();
+
+    assertThat(
+            new PendingOperationStore(
+                    new LeaseGuardedStatements(database, Batchers.on(database), "here"))
+                .waiting())
+        .extracting(PendingOperation::pauseLimit)
+        .containsExactly(PauseLimit.of(Duration.ofSeconds(30)));
+  }
+
+  @Test
+  void reportsWhyARequestWasRejected() throws SQLException {
+    operations.submit(
+        new OperationService.Request("c1", Operation.Kind.SWITCHOVER, null, List.of(), "manual"),
+        ANN,
+        Set.of(),
+        null);
+    measure(REGION, true, 90);
+
+    assertThat(action())
+        .contains("of c1 is pending or running")
+        .doesNotContain("no healthy standby");
   }
 
   @Test
@@ -148,6 +274,50 @@ class AutomaticEvacuationIT extends MovedClusters implements LinkHealth {
         .isInstanceOf(InvalidInputException.class);
   }
 
+  private void startEvacuation() throws SQLException {
+    evacuateAfter = Duration.ofSeconds(1);
+    measure(REGION, true, 20);
+  }
+
+  private RegionMove onlyMove() {
+    assertThat(moves.moves()).hasSize(1);
+    return moves.moves().getFirst();
+  }
+
+  private List<Operation> pending() {
+    return submitted().stream().filter(it -> it.state() == Operation.State.WAITING).toList();
+  }
+
+  private void completeSwitchovers() throws SQLException {
+    for (int round = 0; round < 4; round++) {
+      for (Operation operation : pending()) {
+        int number = Integer.parseInt(operation.cluster().substring(1));
+        startFailover(operation.id(), number, remoteNodeId(number));
+        completeFailover(operation.id());
+        primary(number, remoteNodeId(number));
+      }
+      pass(4);
+    }
+  }
+
+  /** Fails more switchovers than the three clusters may roll back. */
+  private void failSwitchovers(boolean writesStopped) throws SQLException {
+    for (int round = 0; round < 13; round++) {
+      for (Operation operation : pending()) {
+        int number = Integer.parseInt(operation.cluster().substring(1));
+        startFailover(operation.id(), number, remoteNodeId(number));
+        execute(
+            "insert into failover_step values ('%s', '%s', '%s', 'here', 1)"
+                .formatted(
+                    operation.id(), writesStopped ? "QUIESCE" : "RESTORE", homeNodeId(number)));
+        execute(
+            "update failover set state = 'ABANDONED', term = %d, ended_at = now() - interval '1 h' where id = '%s'"
+                .formatted(round + 3, operation.id()));
+      }
+      pass(4);
+    }
+  }
+
   private void startLeader() {
     UuidV7 ids = new UuidV7(new SystemTime(), new SecureRandom());
     AuditedDatabase recording =
@@ -156,13 +326,7 @@ class AutomaticEvacuationIT extends MovedClusters implements LinkHealth {
         new DegradationMonitor(
             this,
             new DegradationStore(recording, ids, moves.monitoring(), time),
-            new AutomaticEvacuation(
-                moves.monitoring(),
-                moves.snapshotFactory(),
-                moves.preview(),
-                moves.managerClient(),
-                operations,
-                audited),
+            executor.policy(),
             moves.monitoring(),
             executor.leadership(),
             time);
@@ -184,6 +348,7 @@ class AutomaticEvacuationIT extends MovedClusters implements LinkHealth {
       time.elapsed = time.elapsed.plusSeconds(2);
       execute("update degradation set detected_at = detected_at - interval '2 s'");
       monitor.reconcile();
+      executor.reconcile();
     }
   }
 

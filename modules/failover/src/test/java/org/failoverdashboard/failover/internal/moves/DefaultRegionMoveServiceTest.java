@@ -147,7 +147,7 @@ class DefaultRegionMoveServiceTest {
     assertThat(evacuatedClusters(ukEvacuation)).containsExactly(localCluster);
     assertThat(
             evacuatedClusters(
-                new Stored(ukEvacuation.move(), Set.of(), List.of(), List.of(unmovedRow))))
+                new Stored(ukEvacuation.move(), Set.of(), List.of(), List.of(unmovedRow), null)))
         .isEmpty();
   }
 
@@ -217,7 +217,8 @@ class DefaultRegionMoveServiceTest {
             List.of()),
         Set.of(),
         List.of(),
-        rows);
+        rows,
+        null);
   }
 
   private static Member member(int position, long durationMillis) {

@@ -251,6 +251,12 @@ abstract class MovedClusters extends ThreeClusters {
             snapshotFactory,
             PreflightChecks.NONE,
             Set::of,
+            new AutomaticEvacuation(
+                preview,
+                operations.reader(),
+                store,
+                new AutomaticMoveStore(audited, emitter),
+                time),
             monitoring);
   }
 
