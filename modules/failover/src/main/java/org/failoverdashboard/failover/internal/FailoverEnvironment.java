@@ -30,7 +30,7 @@ import org.failoverdashboard.failover.internal.emergency.EmergencySocket;
 import org.failoverdashboard.failover.internal.instances.AgentAddressStore;
 import org.failoverdashboard.failover.internal.instances.InstanceHeartbeat;
 import org.failoverdashboard.failover.internal.instances.ReservedConnections;
-import org.failoverdashboard.failover.internal.network.AutomaticEvacuation;
+import org.failoverdashboard.failover.internal.moves.AutomaticEvacuation;
 import org.failoverdashboard.failover.internal.network.DegradationMonitor;
 import org.failoverdashboard.failover.internal.network.DegradationStore;
 import org.failoverdashboard.monitoring.api.links.LinkHealth;

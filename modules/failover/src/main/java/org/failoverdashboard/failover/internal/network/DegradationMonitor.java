@@ -11,6 +11,7 @@ import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.failover.api.DegradationService;
 import org.failoverdashboard.failover.api.RecordedDegradation;
 import org.failoverdashboard.failover.domain.DegradationTimer;
+import org.failoverdashboard.failover.internal.moves.AutomaticEvacuation;
 import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.links.FaultLocation;
 import org.failoverdashboard.monitoring.api.links.LinkHealth;
