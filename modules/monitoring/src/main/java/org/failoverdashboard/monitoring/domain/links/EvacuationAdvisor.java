@@ -20,6 +20,9 @@ public record EvacuationAdvisor(
   /** Allows for the variation of a steady load. */
   private static final double REDUCED_BANDWIDTH = 0.9;
 
+  /** A load that has grown by this factor can itself delay the probes. */
+  private static final double GROWN_LOAD = 1.5;
+
   /** The most urgent comes first. */
   enum Verdict {
     HELPS,
@@ -88,9 +91,13 @@ public record EvacuationAdvisor(
                     && it.isReliable()
                     && it.state() == LinkState.DEGRADED
                     && it.tests(FaultLocation.region(region)));
-    return !probesAreSlow
+    double earlier = StreamThroughput.sum(outgoing, StreamThroughput::earlierRate);
+    boolean loadHasGrown =
+        earlier > 0
+            && StreamThroughput.sum(outgoing, StreamThroughput::walRate) > GROWN_LOAD * earlier;
+    return (loadHasGrown || !probesAreSlow)
         && outgoing.stream().anyMatch(it -> it.state().isAbnormal())
         && StreamThroughput.sum(outgoing, StreamThroughput::deliveredRate)
-            >= REDUCED_BANDWIDTH * StreamThroughput.sum(outgoing, StreamThroughput::earlierRate);
+            >= REDUCED_BANDWIDTH * earlier;
   }
 }

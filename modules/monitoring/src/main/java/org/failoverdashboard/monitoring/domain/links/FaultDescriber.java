@@ -90,10 +90,11 @@ public record FaultDescriber(List<ClusterObservations> clusters, EvacuationAdvis
                     format(
                         limited.stream().mapToDouble(StreamThroughput::lagMs).max().orElseThrow()));
     LinkStatistics worst = fault.worst();
-    // Packet loss also limits a stream, so faulty probes come first.
-    return worst != null && (limited.isEmpty() || worst.state().isFaulty())
-        ? symptom(worst) + backlog
-        : " lacks bandwidth." + backlog;
+    if (worst == null || (!limited.isEmpty() && !worst.state().isFaulty())) {
+      return " lacks bandwidth." + backlog;
+    }
+    // A full link loses packets, and packet loss limits a stream, so either can be the cause.
+    return (limited.isEmpty() ? "" : " lacks bandwidth and") + symptom(worst) + backlog;
   }
 
   private static String symptom(LinkStatistics path) {

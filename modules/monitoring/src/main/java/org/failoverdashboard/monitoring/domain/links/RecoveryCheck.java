@@ -46,7 +46,7 @@ public record RecoveryCheck(NetworkMeasurements network, List<ClusterObservation
                     && (location.scope() == FaultScope.UNKNOWN
                         || it.locations().contains(location)))
             .toList();
-    if (limited.stream().anyMatch(StreamThroughput::ongoing)
+    if (limited.stream().anyMatch(it -> it.state() != LinkState.UNKNOWN)
         || responding.stream()
             .anyMatch(
                 it -> it.ongoing() && (it.state().isAbnormal() || it.badShare() > MAX_BAD_SHARE))) {

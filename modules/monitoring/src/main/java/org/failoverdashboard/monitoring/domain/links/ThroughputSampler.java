@@ -82,7 +82,7 @@ final class ThroughputSampler {
     unseenIntervals = latest == null ? unseenIntervals + 1 : 0;
     LinkState state = state();
     awaitsRecovery =
-        state == LinkState.DEGRADED || (awaitsRecovery && count(Condition.KEEPS_UP, 2) < 2);
+        (awaitsRecovery || state == LinkState.DEGRADED) && count(Condition.KEEPS_UP, 2) < 2;
     if (count(Condition.KEEPS_UP, LatencyWindow.INTERVALS) > RATE_INTERVALS
         && count(Condition.QUEUED, LatencyWindow.INTERVALS) == 0) {
       earlierRate = rate(Reading::written, LatencyWindow.INTERVALS);

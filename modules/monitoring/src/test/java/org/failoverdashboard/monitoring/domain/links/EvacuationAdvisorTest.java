@@ -58,6 +58,9 @@ class EvacuationAdvisorTest {
     network.walBytesPerStep = 200_000;
     network.run(60, Fault.NONE);
     assertAdvice("Reduce the write load");
+    network.run(60, onLinksOf("r3", 300));
+    assertAdvice("Reduce the write load");
+    assertThat(network.degradation().cause()).startsWith("Region r3 lacks bandwidth and");
   }
 
   private void assertAdvice(String action, String... automaticTargets) {

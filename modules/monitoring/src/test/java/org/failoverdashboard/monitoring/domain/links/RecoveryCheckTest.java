@@ -59,6 +59,15 @@ class RecoveryCheckTest {
   }
 
   @Test
+  void streamsThatCatchUpStayMeasured() {
+    network.bandwidth = _ -> 20_000;
+    network.run(60, Fault.NONE);
+    network.bandwidth = _ -> 1e9;
+    network.run(10, Fault.NONE);
+    assertThat(network.statusOf(REGION)).isEqualTo(RecoveryStatus.RECOVERED);
+  }
+
+  @Test
   void bandwidthRecoversOnlyWhenTheStreamsKeepUp() {
     network.bandwidth = _ -> 20_000;
     network.run(40, Fault.NONE);
