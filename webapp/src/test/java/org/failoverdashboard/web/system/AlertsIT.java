@@ -66,7 +66,7 @@ final class AlertsIT {
 
       awaitMessages(notificationReceivers, 1);
       SqlClient.on(standby).execute("select pg_wal_replay_resume()");
-      assertNotifiedOnce(notificationReceivers, "The standby " + standby.name() + " is ");
+      assertNotifiedOnce(notificationReceivers, standby.name() + " is ");
     } finally {
       SqlClient.on(standby).execute("select pg_wal_replay_resume()");
     }

@@ -68,11 +68,14 @@ final class LostRegionIT {
 
       Map<String, List<String>> received = notificationReceivers.headlinesByChannel();
       received.remove("alertmanager");
-      System.out.println("Message at X " + received);
+
       assertThat(received)
           .allSatisfy((channel, headlines) ->
               assertThat(headlines)
                   .as(channel)
+                  // Updates follow if failovers were still running at the first message.
+                  .hasSizeLessThanOrEqualTo(4)
+                  .filteredOn(it -> !it.startsWith("Update: Region eu-central-1"))
                   .satisfiesExactly(
                       firing ->
                           assertThat(firing)
@@ -120,7 +123,23 @@ final class LostRegionIT {
       transcript.await("Resolved: Region");
       time.sleep(Duration.ofSeconds(10));
 
-      assertThat(transcript.headlines()).isEqualTo("@R");
+      String outage =
+          "Region eu-central-1 is unavailable. Writes are down and failover is blocked in catalog. ";
+      String rest =
+          outage
+              + """
+              Writes work in orders. Failed over with no data lost: orders.
+              Resolved: Region eu-central-1 responds again, with 2 of 2 nodes. Writes work in catalog, orders.
+              """;
+      // The resolution repeats the failover if the former primary is still rejoining.
+      String headlines =
+          transcript
+              .headlines()
+              .replaceFirst(" Failed over with no data lost: orders\\.\n\\z", "\n");
+      assertThat(headlines)
+          .isIn(
+              "Critical: " + rest,
+              "Critical: " + outage + "Writes are down in orders.\nUpdate: " + rest);
     }
   }
 

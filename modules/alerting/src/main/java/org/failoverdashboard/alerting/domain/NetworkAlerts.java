@@ -14,13 +14,14 @@ import org.failoverdashboard.monitoring.api.views.NodeView;
 
 /** Alerts about a degraded network. A degradation is recorded only once it has lasted. */
 final class NetworkAlerts {
-  private static final String UNTIL = "the probes have been normal for about a minute";
+  private static final String UNTIL =
+      "the measurements have been normal for about a minute, or can no longer be taken";
 
   static final List<AlertRule> RULES =
       List.of(
           rule(
               "region-degraded",
-              "probes across all links of a region are slow or fail for about 30 s",
+              "probes across all links of a region are slow or fail for about 30 s, or its replication streams lack bandwidth",
               "Commits and clients in other regions can be slow. If the alert recommends an evacuation, start it on the region page or with failover evacuate. The preview shows the expected pause.",
               FaultScope.REGION),
           rule(

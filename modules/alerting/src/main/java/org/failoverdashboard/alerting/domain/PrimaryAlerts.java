@@ -108,9 +108,7 @@ final class PrimaryAlerts {
               STALL_THRESHOLD,
               "a primary responds but commits do not complete",
               "commits complete again",
-              "Clients cannot commit. If commits are waiting for a synchronous standby,"
-                  + " restore it or remove it from synchronous_standby_names. Otherwise check"
-                  + " the primary's disk.",
+              "Clients cannot commit. If a synchronous standby is down, restore it or remove it from synchronous_standby_names. If the standbys stream, check the bandwidth to them. Otherwise check the primary's disk.",
               matchDiagnosis(it -> STALL_DIAGNOSES.contains(it.diagnosis()))),
           new AlertRule(
               SLOW,

@@ -158,7 +158,7 @@ final class StandbyAlerts {
   }
 
   private static String lagSummary(NodeView node) {
-    String lag = "The standby " + node.name() + " is " + formatLag(node) + " behind";
+    String lag = node.name() + " is " + formatLag(node) + " behind";
     LagAnalysis analysis = node.lagAnalysis();
     return analysis == null
         ? lag

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.api.AlertOutcome;
 import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertSilence;
 import org.failoverdashboard.alerting.api.AlertingForm;
@@ -209,7 +210,10 @@ final class StoredChannels implements ChannelService {
       DeliveryResult deliveryResult = sender.send(testNotification, target, name);
       if (EXPLICIT_RESOLVE_TYPES.contains(target.type())
           && deliveryResult instanceof DeliveryResult.Delivered) {
-        Alert resolvedAlert = testAlert.endedAt(time.now());
+        Alert resolvedAlert =
+            testAlert
+                .withOutcome(new AlertOutcome(true, "The test is complete"))
+                .endedAt(time.now());
         deliveryResult =
             sender.send(
                 new Notification(

@@ -230,7 +230,7 @@ class AlertRulesTest {
         new Case(
             "a standby is behind",
             facts(threeNodeCluster(STREAMING, Duration.ofHours(24))),
-            Map.of("orders/lag", "The standby orders-3 is 24 h behind")),
+            Map.of("orders/lag", "orders-3 is 24 h behind")),
         new Case(
             "a standby catches up in a region that was emptied",
             facts(Set.of("c"), threeNodeCluster(STREAMING, Duration.ofHours(24))),

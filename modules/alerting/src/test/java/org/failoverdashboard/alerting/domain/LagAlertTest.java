@@ -28,7 +28,7 @@ class LagAlertTest {
     assertThat(
             AlertScopeValidator.kind("lag").hits().apply(facts).map(AlertRule.AlertMatch::summary))
         .containsExactly(
-            "The standby orders-3 is 7 min behind. Cause: Network. Evidence. Catches up in about 1 min 30 s.");
+            "orders-3 is 7 min behind. Cause: Network. Evidence. Catches up in about 1 min 30 s.");
   }
 
   private static NodeView laggingNode(int number, LagCause cause) {

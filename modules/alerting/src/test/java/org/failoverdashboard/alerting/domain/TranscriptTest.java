@@ -177,13 +177,20 @@ class TranscriptTest {
     assertTranscript(
         "chat",
 """
-03:00:07 Critical: Region a is unavailable. Writes are down and failover is blocked in crm. Writes are down in orders.
-03:00:22 Update: Region a is unavailable. Writes are down and failover is blocked in crm. Writes work in orders. Failed over with no data lost: orders.
+03:00:06 Critical: Region a is unavailable. Writes are down and failover is blocked in crm. Writes are down in orders.
+03:00:21 Update: Region a is unavailable. Writes are down and failover is blocked in crm. Writes work in orders. Failed over with no data lost: orders.
 03:02:10 Update: Region a is unavailable. Data may be lost in crm. Writes work in crm, orders. Failed over with no data lost: orders.
 03:02:15 Warning: crm: The failover to crm-2 may have lost acknowledged commits. Review the loss. Writes work.
 04:02:20 Resolved: Region a responds again, with 2 of 2 nodes. Data may be lost in crm. Writes work in crm, orders. Failed over with no data lost: orders.
 """);
-    assertTranscript("orders", system.transcript("chat").replaceAll(".* Warning: crm: .*\n", ""));
+    assertTranscript(
+        "orders",
+"""
+03:00:07 Critical: Region a is unavailable. Writes are down and failover is blocked in crm. Writes are down in orders.
+03:00:22 Update: Region a is unavailable. Writes are down and failover is blocked in crm. Writes work in orders. Failed over with no data lost: orders.
+03:02:10 Update: Region a is unavailable. Data may be lost in crm. Writes work in crm, orders. Failed over with no data lost: orders.
+04:02:20 Resolved: Region a responds again, with 2 of 2 nodes. Data may be lost in crm. Writes work in crm, orders. Failed over with no data lost: orders.
+""");
   }
 
   @Test

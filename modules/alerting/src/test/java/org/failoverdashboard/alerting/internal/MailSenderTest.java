@@ -65,7 +65,7 @@ class MailSenderTest {
     assertThat(send(Occasion.OVER, "")).isInstanceOf(DeliveryResult.Delivered.class);
 
     MimeMessage originalMail = findReceivedMail("Warning");
-    assertThat(findReceivedMail("Resolved").getHeader("References"))
+    assertThat(findReceivedMail("Closed").getHeader("References"))
         .containsExactly(originalMail.getMessageID());
     assertThat(originalMail.getHeader("Auto-Submitted")).containsExactly("auto-generated");
     assertThat(originalMail.getHeader("To")).containsExactly("ann@example.com, bob@example.com");

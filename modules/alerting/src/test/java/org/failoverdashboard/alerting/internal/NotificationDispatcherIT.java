@@ -359,7 +359,7 @@ class NotificationDispatcherIT {
     openAlerts("region a", "region-lost");
     deliverUntil(() -> receiver.acceptedBodies().size() == 1);
     openAlerts("orders", "lag");
-    control.execute("update alert set region = 'a'");
+    control.execute("update alert set region = 'a', cluster = nullif(cluster, 'region a')");
     resolve("region-lost");
     deliverUntil(() -> receiver.acceptedBodies().size() == 2);
     await(() -> alerts.resolved(1).getFirst().told().getFirst().over());
@@ -368,7 +368,7 @@ class NotificationDispatcherIT {
     control.execute(
         """
         update alert set opened_at = opened_at - interval '25 h',
-          resolved_at = resolved_at - case kind when 'lag' then interval '23 h' else '25 h' end\
+          resolved_at = resolved_at - case kind when 'lag' then interval '23:58' else '24:02' end\
         """);
     openAlerts("catalog");
     deliverUntil(() -> receiver.acceptedBodies().size() == 3);
