@@ -6,7 +6,7 @@
 SUITES="storage monitoring operations access identity pages forms alerts failover leader switchover routing clients
   rejoin host-safety setup regions instances control-plane group managers large-fleets"
 # These build releases or need programs that the distributions lack, so --all leaves them out.
-RELEASE_SUITES="upgrade packages kubernetes"
+RELEASE_SUITES="upgrade packages kubernetes campaign"
 
 # Prints the core and all suites, one per line.
 suite_names() {
@@ -44,6 +44,16 @@ need_kubernetes() {
       "Put them on PATH, or install micromamba, which fetches them from conda-forge."
   progress "Installing Kubernetes" "$log" micromamba create -y -p "$prefix" --override-channels -c conda-forge \
     etcd kubernetes-{server,client,helm} || die "Cannot install Kubernetes. See $log"
+}
+
+# need_postgres_version VERSION: the distribution's, or else that of conda-forge in target/postgresql-VERSION.
+need_postgres_version() {
+  local prefix=$REPO/target/postgresql-$1 log=$REPO/.failover/logs/postgresql-$1.log
+  [[ ! -x /usr/lib/postgresql/$1/bin/postgres && ! -x $prefix/bin/postgres ]] || return 0
+  command -v micromamba >/dev/null ||
+    die "The campaign needs PostgreSQL $1. Install the package postgresql-$1, or micromamba, which fetches it from conda-forge."
+  progress "Installing PostgreSQL $1" "$log" micromamba create -y -p "$prefix" --override-channels -c conda-forge "postgresql=$1" ||
+    die "Cannot install PostgreSQL $1. See $log"
 }
 
 # Builds the commit of the newest compatibility fixture in target/earlier. A release that was unpacked there is kept.
@@ -159,6 +169,13 @@ install_prerequisites() {
       need "$purpose" podman
       need "$purpose" runc
       package
+      ;;
+    campaign)
+      need_hosts "$purpose"
+      install_prerequisites setup
+      need "$purpose" nftables /usr/sbin/nft
+      need "$purpose" e2fsprogs /usr/sbin/mkfs.ext4
+      for version in 15 18; do need_postgres_version $version; done
       ;;
     kubernetes)
       need "$purpose" openssl

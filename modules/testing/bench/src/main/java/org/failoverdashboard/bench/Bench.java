@@ -1,6 +1,7 @@
 package org.failoverdashboard.bench;
 
 import java.util.List;
+import org.failoverdashboard.bench.campaign.CampaignBench;
 import org.failoverdashboard.bench.failover.BaselineFailoverBench;
 import org.failoverdashboard.bench.failover.ClientsBench;
 import org.failoverdashboard.bench.failover.FailoverBench;
@@ -40,6 +41,7 @@ public final class Bench {
       case "floor" -> BaselineFailoverBench.run(options, commandContext);
       case "region" -> RegionBench.run(options, commandContext);
       case "three-regions" -> ThreeRegionsBench.run(options, commandContext);
+      case "campaign" -> CampaignBench.run(options, commandContext);
       case "group" -> GroupBench.run(options, commandContext);
       case "many-primaries" -> ManyPrimariesBench.run(options, commandContext);
       case "switchover" -> SwitchoverBench.run(options, commandContext);
@@ -56,7 +58,7 @@ public final class Bench {
               "There is no benchmark '"
                   + benchmarkName
                   + "'; there are: summary, failover, clients, floor, region, start, idle, live, access, history, alerts,"
-                  + " lag, soak, three-regions, group, many-primaries, switchover.");
+                  + " lag, soak, three-regions, group, campaign, many-primaries, switchover.");
     }
   }
 }

@@ -26,7 +26,7 @@ public final class PacketDelay {
   private static final int O_RDWR = 2;
   private static final long TUNSETIFF = 0x400454CA;
   private static final short IFF_TUN_NO_PI = 0x1001;
-  private static final int MTU = 1_500;
+  private static final int MTU = 9_000;
 
   /** open(2). */
   public interface Open {
@@ -79,7 +79,7 @@ public final class PacketDelay {
    *
    * @param roundTripMillis between the regions 1 and 2, 1 and 3, and 2 and 3
    */
-  static PacketDelay start(List<Integer> roundTripMillis) {
+  public static PacketDelay start(List<Integer> roundTripMillis) {
     PacketDelay delay = new PacketDelay(roundTripMillis);
     Thread.ofPlatform().daemon().name("packet-delay").start(delay::receivePackets);
     return delay;

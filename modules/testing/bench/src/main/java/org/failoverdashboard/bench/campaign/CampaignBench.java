@@ -1,0 +1,147 @@
+package org.failoverdashboard.bench.campaign;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.failoverdashboard.bench.ResultFile;
+import org.failoverdashboard.bench.regions.PacketDelay;
+import org.failoverdashboard.launcher.CliArguments;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+
+/**
+ * Implements {@code ./failover bench campaign}. The clusters of all seeds share one installation.
+ */
+public final class CampaignBench {
+  private static final String USAGE =
+      "Usage: ./failover bench campaign [--seed N,...] [--rounds N] [--from-round N] [--instances 3|1] [--release DIR]. Give up to eight seeds of up to six digits.";
+
+  private final CommandContext context;
+  private final List<Shape> shapes;
+  private final int instances;
+  private final int firstRound;
+  private final int rounds;
+  private final String command;
+  private final Path logs;
+  private final List<ClusterRounds.Result> results = new CopyOnWriteArrayList<>();
+
+  private CampaignBench(CliArguments options, CommandContext context) {
+    this.context = context;
+    String seeds = options.option("seed", "1");
+    instances = options.count("instances", 3);
+    firstRound = options.count("from-round", 1);
+    rounds = options.count("rounds", 10);
+    if (!seeds.matches("\\d{1,6}(,\\d{1,6}){0,7}") || (instances != 1 && instances != 3)) {
+      throw new LauncherException(USAGE);
+    }
+    shapes = Stream.of(seeds.split(",", -1)).map(Long::valueOf).distinct().map(Shape::of).toList();
+    String release = options.option("release", "");
+    command =
+        "./failover bench campaign --instances "
+            + instances
+            + (release.isEmpty() ? "" : " --release '" + release + "'")
+            + (firstRound == 1 ? "" : " --from-round " + firstRound);
+    logs =
+        context
+            .repository()
+            .resolve(
+                "target/bench/campaign/"
+                    + context.time().now().toString().replaceAll("[-:]|\\..*", ""));
+  }
+
+  public static void run(List<String> arguments, CommandContext context) {
+    new CampaignBench(
+            CliArguments.parse(
+                arguments, Set.of("seed", "rounds", "from-round", "instances", "release"), USAGE),
+            context)
+        .run();
+  }
+
+  private void run() {
+    shapes.forEach(shape -> context.console().print("seed " + shape.seed() + ": " + shape));
+    context.console().print("Setting up the hosts. Logs and timelines are in " + logs);
+    List<ClusterRounds> clusters = new ArrayList<>();
+    try (Installation installation = new Installation(context, instances, logs)) {
+      setUp(installation)
+          .forEach(servers -> clusters.add(new ClusterRounds(context, installation, servers)));
+      Workers.inParallel(clusters, ClusterRounds::start);
+      playAll(clusters);
+    } finally {
+      clusters.forEach(ClusterRounds::close);
+    }
+    ResultFile.write(context, "campaign", Map.of("instances", instances, "rounds", results));
+    long failed = results.stream().filter(result -> !result.violations().isEmpty()).count();
+    if (failed > 0) {
+      throw new LauncherException(
+          failed
+              + " of "
+              + results.size()
+              + " rounds violated a claim. See their timelines above.");
+    }
+    context.console().print("All claims held in " + results.size() + " rounds.");
+  }
+
+  private List<ClusterServers> setUp(Installation installation) {
+    List<ClusterServers> clusters = new ArrayList<>();
+    Workers.<Runnable>inParallel(
+        List.of(
+            installation::start,
+            () ->
+                shapes.forEach(shape ->
+                    clusters.add(
+                        ClusterServers.install(context, shape, clusters.size() + 1, logs)))),
+        Runnable::run);
+    installation.protect(clusters);
+    PacketDelay.start(List.of(90, 140, 65));
+    Host.runScript(context, List.of("delay"));
+    return clusters;
+  }
+
+  /** In a group, the clusters start each round together, so that the members recover in between. */
+  private void playAll(List<ClusterRounds> clusters) {
+    List<Integer> numbers = IntStream.range(firstRound, firstRound + rounds).boxed().toList();
+    if (instances > 1) {
+      numbers.forEach(round -> Workers.inParallel(clusters, cluster -> play(cluster, round)));
+    } else {
+      Workers.inParallel(clusters, cluster -> numbers.forEach(round -> play(cluster, round)));
+    }
+  }
+
+  private void play(ClusterRounds cluster, int round) {
+    long seed = cluster.shape().seed();
+    if (results.stream().anyMatch(result -> result.seed() == seed && !result.healed())) {
+      return;
+    }
+    ClusterRounds.Result result = cluster.play(round, logs);
+    results.add(result);
+    StringBuilder report =
+        new StringBuilder(
+            "%s seed %d round %d (%d s, %d promotions): %s"
+                .formatted(
+                    result.violations().isEmpty() ? "passed" : "FAILED",
+                    seed,
+                    round,
+                    result.seconds(),
+                    result.promotions(),
+                    String.join("; ", result.actions())));
+    if (!result.violations().isEmpty()) {
+      result.violations().forEach(violation -> report.append("\n  ").append(violation));
+      // The other seeds matter in a group, because they inject faults into its members.
+      String seeds =
+          shapes.stream()
+              .filter(shape -> instances > 1 || shape.seed() == seed)
+              .map(shape -> Long.toString(shape.seed()))
+              .collect(Collectors.joining(","));
+      report.append(
+          "%n  Timeline: %s%n  Repeat: %s --seed %s --rounds %d"
+              .formatted(result.timeline(), command, seeds, round - firstRound + 1));
+    }
+    context.console().print(report.toString());
+  }
+}

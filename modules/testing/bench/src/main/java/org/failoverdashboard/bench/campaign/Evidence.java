@@ -1,0 +1,111 @@
+package org.failoverdashboard.bench.campaign;
+
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * What happened in one round, and what the product said about it. Times are milliseconds since the
+ * epoch.
+ *
+ * @param faults on this cluster and on the instances, whichever cluster's round injected them
+ */
+record Evidence(
+    Shape shape,
+    long start,
+    long end,
+    List<Fault> faults,
+    List<Write> writes,
+    List<Read> reads,
+    List<Status> statuses,
+    List<Incident> incidents,
+    List<Notification> notifications,
+    List<Prediction> predictions,
+    Outcome outcome) {
+  /** The end of a fault or a write that is still going on. */
+  static final long OPEN = Long.MAX_VALUE / 2;
+
+  enum Route {
+    /** Through HAProxy, with one connection for each write. */
+    NEW_CONNECTION,
+    /** Through HAProxy, without a timeout of the client's own. */
+    OPEN_SESSION,
+    /** To any node that accepts writes, also an isolated one. */
+    DIRECT
+  }
+
+  record Fault(FaultKind kind, List<String> hosts, long start, long end) {
+    boolean overlaps(long from, long to) {
+      return start <= to && end >= from;
+    }
+
+    boolean affectsMember() {
+      return hosts.stream().anyMatch(host -> host.startsWith("member"));
+    }
+  }
+
+  /**
+   * @param node empty unless the commit was acknowledged
+   */
+  record Write(long id, Route route, long start, long end, String node, int timeline) {
+    boolean acknowledged() {
+      return !node.isEmpty();
+    }
+  }
+
+  /** A query through the read port. */
+  record Read(long at, String node, long newestId) {}
+
+  /** One instance's diagnosis of the cluster, or its verdict on the group. */
+  record Status(long at, String instance, String state, String detail) {}
+
+  /**
+   * @param newPrimary empty without a promotion
+   * @param outageMillis negative if none is reported
+   */
+  record Incident(
+      String kind,
+      long start,
+      String oldPrimary,
+      String newPrimary,
+      boolean lossless,
+      long outageMillis) {}
+
+  /**
+   * One alert in a message that the channel received.
+   *
+   * @param state firing, resolved or closed
+   * @param cluster empty for a region or the installation
+   */
+  record Notification(
+      long at,
+      String state,
+      String kind,
+      boolean critical,
+      String cluster,
+      String summary,
+      long opened,
+      long ended) {}
+
+  /** The product said before this fault that writes would resume without an operator. */
+  record Prediction(Fault fault, String statement, boolean fulfilled) {}
+
+  /**
+   * What the servers show after all faults have ended.
+   *
+   * @param unhealed why the cluster has not recovered, or empty
+   * @param missing acknowledged writes that the primary lacks
+   * @param rebuilds how many copies the operator requested on the product's advice
+   */
+  record Outcome(
+      String unhealed, List<Write> missing, long promotions, long copies, int rebuilds) {}
+
+  /** When writes on the route were acknowledged, with both ends of the round. */
+  NavigableSet<Long> commitTimes(Route route) {
+    NavigableSet<Long> times = new TreeSet<>(List.of(start, end));
+    writes.stream()
+        .filter(write -> write.acknowledged() && write.route() == route)
+        .forEach(write -> times.add(write.end()));
+    return times;
+  }
+}

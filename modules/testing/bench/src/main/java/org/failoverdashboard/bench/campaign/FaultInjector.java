@@ -1,0 +1,209 @@
+package org.failoverdashboard.bench.campaign;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.failoverdashboard.bench.campaign.Evidence.Fault;
+import org.failoverdashboard.bench.campaign.Evidence.Prediction;
+import org.failoverdashboard.bench.campaign.RoundPlan.PlannedFault;
+import org.failoverdashboard.bench.campaign.RoundPlan.Target;
+import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.launcher.CommandContext;
+
+/** Carries out the plan of one round. */
+final class FaultInjector {
+  private static final Duration PREDICTION_LIMIT = Duration.ofSeconds(45);
+
+  private final CommandContext context;
+  private final Installation installation;
+  private final ClusterServers servers;
+  private final RecordingClients clients;
+  private final Claims claims;
+  private final Host primary;
+  private final Queue<Prediction> predictions = new ConcurrentLinkedQueue<>();
+  private final Queue<String> actions = new ConcurrentLinkedQueue<>();
+  private final List<Host> leader;
+  private final List<Host> controlPrimary;
+  private volatile long firstFaultEnd = Evidence.OPEN;
+
+  FaultInjector(
+      Installation installation,
+      ClusterServers servers,
+      RecordingClients clients,
+      Claims claims,
+      Host primary) {
+    this.context = primary.context();
+    this.installation = installation;
+    this.servers = servers;
+    this.clients = clients;
+    this.claims = claims;
+    this.primary = primary;
+    leader = members(installation.get("/api/v1/observers"), it -> it.path("leads").asBoolean());
+    controlPrimary =
+        members(
+            installation.get("/api/v1/group").at("/group/members"),
+            it -> it.path("role").asText().equals("PRIMARY"));
+  }
+
+  private List<Host> members(JsonNode list, Predicate<JsonNode> filter) {
+    List<String> names =
+        list.valueStream().filter(filter).map(it -> it.path("name").asText()).toList();
+    return installation.members().stream().filter(member -> names.contains(member.name())).toList();
+  }
+
+  /** Returns when every fault has ended. */
+  void run(RoundPlan plan) {
+    if (plan.reload()) {
+      installation.haproxy().run("reload-haproxy");
+      actions.add("HAProxy reload");
+      context.pause(Duration.ofSeconds(2));
+    }
+    PlannedFault first = plan.faults().getFirst();
+    Optional<String> promise = plan.faults().size() == 1 ? promise(first) : Optional.empty();
+    List<Runnable> tasks = new ArrayList<>();
+    plan.faults().stream().skip(1).forEach(fault -> tasks.add(atStep(fault)));
+    tasks.add(() -> {
+      try {
+        inject(first, primary, promise);
+      } finally {
+        firstFaultEnd = now();
+      }
+    });
+    Workers.inParallel(tasks, Runnable::run);
+  }
+
+  private Optional<String> promise(PlannedFault fault) {
+    return switch (fault.target()) {
+      case PRIMARY -> claims.promise(fault.kind());
+      case CONTROL_PRIMARY ->
+          Optional.of("the group is protected").filter(_ -> installation.isIntact());
+      default -> Optional.empty();
+    };
+  }
+
+  private Runnable atStep(PlannedFault fault) {
+    if (fault.step() == Step.START) {
+      return () -> {
+        context.pause(Duration.ofMillis(50L + 70L * fault.choice()));
+        inject(
+            fault, Shape.pick(new SplittableRandom(fault.choice()), standbys()), Optional.empty());
+      };
+    }
+    Map<Host, BooleanSupplier> watches = new LinkedHashMap<>();
+    (fault.step() == Step.ELECTION ? installation.members() : servers.nodes())
+        .forEach(host -> watches.put(host, fault.step().watch(host, servers.shape())));
+    return () -> {
+      while (now() < firstFaultEnd + fault.step().timeoutMillis()) {
+        for (Map.Entry<Host, BooleanSupplier> watch : watches.entrySet()) {
+          if (watch.getValue().getAsBoolean()) {
+            inject(fault, watch.getKey(), Optional.empty());
+            return;
+          }
+        }
+        context.pause(Duration.ofMillis(20));
+      }
+      actions.add("not reached: " + fault);
+    };
+  }
+
+  private void inject(PlannedFault planned, Host actor, Optional<String> promise) {
+    FaultKind kind = planned.kind();
+    List<Host> candidates =
+        candidates(planned, actor).stream().filter(installation.faults()::isFree).toList();
+    List<Host> hosts =
+        candidates.isEmpty()
+            ? candidates
+            : affected(kind, candidates.get(planned.choice() % candidates.size()));
+    Fault fault =
+        hosts.isEmpty() ? null : installation.faults().begin(kind, hosts, now()).orElse(null);
+    if (fault == null) {
+      actions.add("no free host: " + planned);
+      return;
+    }
+    if (kind == FaultKind.SWITCHOVER) {
+      actions.add("SWITCHOVER " + switchOver());
+      installation.faults().end(fault, now());
+      return;
+    }
+    Workers.inParallel(hosts, host -> host.run(kind.start));
+    actions.add(planned + " " + fault.hosts());
+    long injected = now();
+    boolean recovered =
+        promise.isPresent()
+            && context.await(
+                PREDICTION_LIMIT,
+                Duration.ofSeconds(1),
+                () ->
+                    planned.target() == Target.PRIMARY
+                        ? clients.firstCommitSince(injected).isPresent()
+                        : installation.commits());
+    context.pause(Duration.ofMillis(Math.max(0, injected + planned.duration().toMillis() - now())));
+    long end = now();
+    Workers.inParallel(hosts, host -> host.run(kind.end));
+    Fault ended = installation.faults().end(fault, end);
+    promise.ifPresent(statement -> predictions.add(new Prediction(ended, statement, recovered)));
+  }
+
+  private String switchOver() {
+    DashboardClient.Answer answer =
+        installation.post(claims.path("switchover"), "{\"reason\": \"fault campaign\"}");
+    if (answer.status() >= 300) {
+      return "refused: " + answer.body().path("detail").asText();
+    }
+    String path = "/api/v1/operations/" + answer.body().path("id").asText();
+    context.await(
+        Duration.ofMinutes(3),
+        Duration.ofSeconds(1),
+        () -> installation.get(path).hasNonNull("ended_at"));
+    return installation.get(path).path("state").asText();
+  }
+
+  private List<Host> candidates(PlannedFault fault, Host actor) {
+    return switch (fault.kind() == FaultKind.SWITCHOVER ? Target.PRIMARY : fault.target()) {
+      case PRIMARY -> List.of(primary);
+      case STANDBY -> standbys();
+      case ACTOR -> List.of(actor);
+      case OTHER_NODE -> servers.nodes().stream().filter(node -> !node.equals(actor)).toList();
+      case LEADER -> leader;
+      case CONTROL_PRIMARY -> controlPrimary;
+      case MEMBER -> installation.members();
+    };
+  }
+
+  private List<Host> standbys() {
+    return servers.nodes().stream().filter(node -> !node.equals(primary)).toList();
+  }
+
+  private List<Host> affected(FaultKind kind, Host target) {
+    return kind == FaultKind.REGION_LOSS
+        ? Stream.concat(
+                servers.nodes().stream(),
+                installation.members().stream().filter(_ -> installation.isGroup()))
+            .filter(host -> host.region() == target.region() && installation.faults().isFree(host))
+            .toList()
+        : List.of(target);
+  }
+
+  List<Prediction> predictions() {
+    return List.copyOf(predictions);
+  }
+
+  /** What was injected, and what was planned but not injected. */
+  List<String> actions() {
+    return List.copyOf(actions);
+  }
+
+  private long now() {
+    return context.time().now().toEpochMilli();
+  }
+}

@@ -1,0 +1,225 @@
+package org.failoverdashboard.bench.campaign;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.failoverdashboard.lab.DashboardClient;
+import org.failoverdashboard.lab.LabException;
+import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
+
+/** The instances and HAProxy, set up with the commands of the manual. */
+final class Installation implements AutoCloseable {
+  private final CommandContext context;
+  private final List<Host> members;
+  private final List<DashboardClient> clients;
+  private final Host haproxy;
+  private final Channel channel;
+  private final FaultLog faults = new FaultLog();
+  private String haproxyConfiguration = "";
+
+  Installation(CommandContext context, int instances, Path logs) {
+    this.context = context;
+    members =
+        IntStream.rangeClosed(1, instances)
+            .mapToObj(region ->
+                new Host(context, "member" + region, region, 2, logs.resolve("member" + region)))
+            .toList();
+    clients =
+        members.stream()
+            .map(member ->
+                DashboardClient.of(
+                    URI.create("http://" + member.address() + ":9080"), "fault-campaign"))
+            .toList();
+    haproxy = new Host(context, "haproxy", 4, 2, logs.resolve("haproxy"));
+    channel = new Channel(() -> context.time().now().toEpochMilli());
+  }
+
+  void start() {
+    haproxy.run("create", haproxy.address(), haproxy.logs().toString());
+    String token = "";
+    for (Host member : members) {
+      member.run("create", member.address(), member.logs().toString());
+      if (isGroup() && token.isEmpty()) {
+        token =
+            find(
+                "(fd1\\S+)",
+                member.run("failover group create --no-start --address", member.address()));
+      } else if (isGroup()) {
+        member.run("failover group join --no-start", token);
+      }
+      member.run("start");
+    }
+    await("the instances", this::isIntact);
+  }
+
+  void protect(List<ClusterServers> clusters) {
+    // Concurrent setups would each try to create the regions and the channel.
+    api()
+        .postYaml(
+            "/api/v1/inventory/import",
+            """
+            regions:
+            - {code: region1, name: Frankfurt, latitude: 50, longitude: 9}
+            - {code: region2, name: Virginia, latitude: 39, longitude: -77}
+            - {code: region3, name: Oregon, latitude: 46, longitude: -120}
+            alerting:
+              channels: [{name: on-call, type: webhook, address: "%s"}]
+            """
+                .formatted(channel.url()));
+    Workers.inParallel(clusters, this::setUp);
+    haproxyConfiguration = members.getFirst().run("failover haproxy");
+    try {
+      Files.writeString(haproxy.logs().resolve("haproxy.cfg"), haproxyConfiguration);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+    haproxy.run("start-haproxy");
+    Stream.concat(members.stream(), clusters.stream().flatMap(it -> it.nodes().stream()))
+        .forEach(host -> host.run("flush-disk"));
+  }
+
+  private void setUp(ClusterServers cluster) {
+    Shape shape = cluster.shape();
+    members
+        .getFirst()
+        .run(
+            "setup --automatic on " + shape.durability().setupOptions,
+            cluster.nodes().getFirst().address(),
+            "--name=" + shape.cluster(),
+            "--regions="
+                + cluster.nodes().stream()
+                    .map(node -> node.address() + "=region" + node.region())
+                    .collect(Collectors.joining(",")),
+            "--dashboard-addresses=10.0.0.0/16",
+            "--client-address=" + haproxy.address());
+    String path = "/api/v1/clusters/" + shape.cluster() + "/policy";
+    // The cool-down would allow only one failover a minute.
+    await(
+        "the policy of " + shape.cluster(),
+        () -> {
+          DashboardClient.Answer current = api().send("GET", path, "");
+          return current.body() instanceof ObjectNode policy
+              && api()
+                      .replace(
+                          path,
+                          current.version(),
+                          policy
+                              .put("cool_down_ms", 0)
+                              .put("observers_required", isGroup() ? 2 : 1)
+                              .toString())
+                      .status()
+                  < 300;
+        });
+  }
+
+  /** Whether every instance is ready, and reports its group as protected. */
+  boolean isIntact() {
+    return members.stream()
+        .allMatch(member ->
+            !get(member, "/health/ready").isMissingNode()
+                && (!isGroup() || get(member, "/api/v1/group").at("/group/tolerant").asBoolean()));
+  }
+
+  /** Whether the control database acknowledges a change. The silence matches no alert. */
+  boolean commits() {
+    return post(
+                "/api/v1/alerting/silences",
+                "{\"matching\": {\"subjects\": [\"campaign\"]}, \"minutes\": 1, \"reason\": \"test write\"}")
+            .status()
+        < 300;
+  }
+
+  /** Returns a missing node if the request fails. */
+  JsonNode get(Host member, String path) {
+    try {
+      return clients.get(members.indexOf(member)).get(path);
+    } catch (LabException _) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  JsonNode get(String path) {
+    return get(steadiestMember(), path);
+  }
+
+  DashboardClient.Answer post(String path, String json) {
+    try {
+      return api().send("POST", path, json);
+    } catch (LabException _) {
+      return new DashboardClient.Answer(503, "", MissingNode.getInstance());
+    }
+  }
+
+  private DashboardClient api() {
+    return clients.get(members.indexOf(steadiestMember()));
+  }
+
+  private Host steadiestMember() {
+    return members.stream().min(Comparator.comparing(faults::lastEnd)).orElseThrow();
+  }
+
+  void await(String description, BooleanSupplier condition) {
+    if (!context.await(Duration.ofMinutes(6), Duration.ofSeconds(1), condition)) {
+      throw new LauncherException(
+          "Timed out waiting for "
+              + description
+              + ". See the logs in "
+              + haproxy.logs().getParent()
+              + ".");
+    }
+  }
+
+  int haproxyPort(String section) {
+    return Integer.parseInt(
+        find("(?s)listen " + Pattern.quote(section) + "\n.*?bind :(\\d+)", haproxyConfiguration));
+  }
+
+  private static String find(String pattern, String text) {
+    return Pattern.compile(pattern)
+        .matcher(text)
+        .results()
+        .findFirst()
+        .orElseThrow(() -> new LauncherException("Expected " + pattern + " in:\n" + text))
+        .group(1);
+  }
+
+  boolean isGroup() {
+    return members.size() > 1;
+  }
+
+  List<Host> members() {
+    return members;
+  }
+
+  Host haproxy() {
+    return haproxy;
+  }
+
+  Channel channel() {
+    return channel;
+  }
+
+  FaultLog faults() {
+    return faults;
+  }
+
+  @Override
+  public void close() {
+    channel.close();
+    Host.runScript(context, List.of("remove-hosts"));
+  }
+}

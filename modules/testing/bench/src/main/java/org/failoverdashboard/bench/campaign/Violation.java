@@ -1,0 +1,25 @@
+package org.failoverdashboard.bench.campaign;
+
+/** A claim that was untrue. */
+record Violation(Claim claim, String detail) {
+  enum Claim {
+    NO_DATA_LOST,
+    ONE_WRITER,
+    HEALTHY,
+    READ_POOL,
+    PROTECTED,
+    PREDICTION,
+    OUTAGE,
+    OPEN_SESSIONS,
+    RESOLVED,
+    NOTIFICATION,
+    NO_NEEDLESS_FAILOVER,
+    NO_NEEDLESS_COPY,
+    HEALS
+  }
+
+  @Override
+  public String toString() {
+    return claim + ": " + detail;
+  }
+}
