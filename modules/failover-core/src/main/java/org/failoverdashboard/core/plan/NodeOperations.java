@@ -248,6 +248,16 @@ public interface NodeOperations {
     return WaitingCommits.NONE;
   }
 
+  /**
+   * Terminates the sessions that have waited longest for a synchronous standby, until that many
+   * connections are free.
+   *
+   * @return the number of terminated sessions
+   */
+  default int freeConnections(Node primary, int needed) throws NodeOperationException {
+    return 0;
+  }
+
   /** Confirms in the control database that a change may proceed. */
   @FunctionalInterface
   interface Authorization {

@@ -18,6 +18,7 @@ import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
 import org.failoverdashboard.core.supervise.operations.ForwardedOperationRunner;
 import org.failoverdashboard.core.supervise.operations.OperationRunner;
 import org.failoverdashboard.core.supervise.operations.PendingOperation;
+import org.failoverdashboard.core.supervise.rejoin.RewindConnections;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -74,6 +75,7 @@ public final class ClusterSupervisor {
   private final PrimaryReconciler primaryReconciler;
   private final StandbyRepointer standbyRepointer;
   private final SynchronousStandbyManager synchronousStandbys;
+  private final RewindConnections rewindConnections;
   private final OperationRunner operationRunner;
   private final ForwardedOperationRunner forwardedRunner;
   private final WitnessPoller witnessPoller;
@@ -118,6 +120,7 @@ public final class ClusterSupervisor {
     this.failoverResumer = new FailoverResumer(supervisorContext, state, advisor);
     this.primaryReconciler = new PrimaryReconciler(supervisorContext, snapshotFactory, state);
     this.synchronousStandbys = new SynchronousStandbyManager(supervisorContext, preflightChecks);
+    this.rewindConnections = new RewindConnections(supervisorContext);
     this.standbyRepointer = new StandbyRepointer(supervisorContext, snapshotFactory);
     this.operationRunner =
         new OperationRunner(supervisorContext, snapshotFactory, state, preflightChecks);
@@ -335,6 +338,7 @@ public final class ClusterSupervisor {
       }
       case WATCH -> {
         state.updateIncident(snapshot, decision);
+        rewindConnections.reconcile(snapshot, snapshotFactory.rejoining());
         if (!busy && !snapshot.circumstances().failoverRunning() && isSteady(observed)) {
           return awaitChange(observed);
         }

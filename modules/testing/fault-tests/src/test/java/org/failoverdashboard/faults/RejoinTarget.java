@@ -34,7 +34,8 @@ final class RejoinTarget implements AutoCloseable {
     Path script = directory.resolve("through-the-door.sh");
     try {
       Files.writeString(
-          script, "[ -e \"$1\" ] || { echo 'no route to host'; exit 255; }; shift; exec \"$@\"\n");
+          script,
+          "[ -e \"$1\" ] || { echo 'no route to host'; exit 255; }; while [ -s \"$1\" ]; do sleep 0.1; done; shift; exec \"$@\"\n");
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
@@ -47,8 +48,17 @@ final class RejoinTarget implements AutoCloseable {
   }
 
   void open() {
+    writeAccessFile("");
+  }
+
+  /** Lets the command start, but keeps it waiting until {@link #open}. */
+  void hold() {
+    writeAccessFile("hold");
+  }
+
+  private void writeAccessFile(String content) {
     try {
-      Files.writeString(accessFile, "");
+      Files.writeString(accessFile, content);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

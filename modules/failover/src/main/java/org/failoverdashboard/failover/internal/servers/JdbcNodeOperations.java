@@ -32,6 +32,22 @@ import org.failoverdashboard.regions.api.inventory.Node;
  * ConfigurationFence} and {@link PrimaryQuiescer}.
  */
 public final class JdbcNodeOperations implements NodeOperations {
+  /**
+   * Canceling the wait instead would acknowledge the commit. Version 16 adds reserved_connections.
+   */
+  private static final String FREE_CONNECTIONS_SQL =
+      """
+      select count(pg_terminate_backend(pid)) from (
+        select pid from pg_stat_activity
+        where backend_type = 'client backend' and wait_event = 'SyncRep' and %s
+          and not (application_name = 'failover-dashboard' and usename = session_user)
+        order by query_start
+        limit greatest(0, %d - current_setting('max_connections')::int
+          + current_setting('superuser_reserved_connections')::int
+          + coalesce(current_setting('reserved_connections', true)::int, 0)
+          + (select count(*) from pg_stat_activity where backend_type = 'client backend'))) oldest
+      """;
+
   /** Faster polling would slow down the promotion on a small host. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(3);
 
@@ -334,6 +350,17 @@ public final class JdbcNodeOperations implements NodeOperations {
                         Set.copyOf(List.of((String[]) row.getArray(1).getArray())),
                         Lsn.parse(row.getString(2))),
                 WAITING_COMMITS_SQL));
+  }
+
+  @Override
+  public int freeConnections(Node primary, int needed) throws NodeOperationException {
+    return sql.run(
+        primary,
+        session ->
+            NodeSql.roundTrip(
+                session,
+                row -> row.getInt(1),
+                FREE_CONNECTIONS_SQL.formatted(ConfigurationFence.TERMINABLE_CONDITION, needed)));
   }
 
   @Override

@@ -284,6 +284,11 @@ record SimulatedNodeOperations(
   }
 
   @Override
+  public int freeConnections(Node primary, int needed) throws NodeOperationException {
+    return query(primary, server -> server.commits().freeConnections(needed));
+  }
+
+  @Override
   public Lsn catchUp(Node standby, Lsn position, Duration timeout)
       throws NodeOperationException, InterruptedException {
     long startNanos = process.time().nanoTime();

@@ -16,6 +16,7 @@ public final class PendingCommits {
   private final ServerEventListener serverEventListener;
   private final List<Unwritten> unwritten = new ArrayList<>();
   private final List<Waiting> waiting = new ArrayList<>();
+  private int maxConnections = Integer.MAX_VALUE;
 
   PendingCommits(SimulatedServer server, ServerEventListener serverEventListener) {
     this.server = server;
@@ -28,12 +29,31 @@ public final class PendingCommits {
    *     which says nothing of whether it is in the log
    */
   public void commit(String label, boolean forceWrite, Consumer<Boolean> callback) {
-    if (!server.takesWrites() && !(forceWrite && server.works() && !server.standby())) {
+    if (takeAllConnections()
+        || (!server.takesWrites() && !(forceWrite && server.works() && !server.standby()))) {
       callback.accept(false);
       return;
     }
     unwritten.add(new Unwritten(label, callback));
     flush();
+  }
+
+  public void setMaxConnections(int limit) {
+    maxConnections = limit;
+  }
+
+  /** A waiting commit keeps its connection after its client has given up. */
+  public boolean takeAllConnections() {
+    return waiting.size() >= maxConnections;
+  }
+
+  /** Ends the oldest commits until that many connections are free, and returns their number. */
+  public int freeConnections(int needed) {
+    int excess = Math.max(0, waiting.size() + needed - maxConnections);
+    for (int i = 0; i < excess; i++) {
+      cancelOldest();
+    }
+    return excess;
   }
 
   /** Writes what waits for the disk. */

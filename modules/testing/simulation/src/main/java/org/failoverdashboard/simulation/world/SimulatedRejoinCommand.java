@@ -35,7 +35,10 @@ record SimulatedRejoinCommand(SimulationRun simulationRun) implements RejoinActi
 
   private void finishRejoin(
       SimulatedServer server, SimulatedServer primary, Consumer<Result> callback) {
-    boolean canRejoin = primary.takesWrites() && server.life() == SimulatedServer.Life.STOPPED;
+    boolean canRejoin =
+        primary.takesWrites()
+            && !primary.commits().takeAllConnections()
+            && server.life() == SimulatedServer.Life.STOPPED;
     if (canRejoin) {
       server.copyOf(primary);
       simulationRun.checkerFor(server.name()).onRejoined(server);
