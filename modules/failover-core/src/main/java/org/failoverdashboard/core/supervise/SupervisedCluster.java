@@ -233,7 +233,15 @@ public final class SupervisedCluster {
       case WAITING ->
           snapshot.diagnosis().kind() == Diagnosis.Kind.COMMITS_STALLED
               && snapshot.nowNanos() - lastUnusableNanos < RECONNECT_WINDOW.toNanos();
-      case MONITORING, SUSPECTED, BLOCKED, ACTING -> false;
+      case MONITORING, SUSPECTED, BLOCKED, ACTING ->
+          snapshot.diagnosis().kind() == Diagnosis.Kind.COMMITS_STALLED
+              && snapshot
+                  .primary()
+                  .map(it -> it.writes().waitingSinceNanos())
+                  .filter(since ->
+                      snapshot.nowNanos() - since
+                          < snapshot.cluster().policy().writeStallLimit().toNanos())
+                  .isPresent();
     };
   }
 

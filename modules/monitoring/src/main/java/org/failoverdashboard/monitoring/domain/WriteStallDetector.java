@@ -44,7 +44,8 @@ public final class WriteStallDetector {
     Policy policy = cluster.cluster().policy();
     Long waitingSinceNanos = primary.writes().waitingSinceNanos();
     if (waitingSinceNanos != null
-        && nowNanos - waitingSinceNanos >= policy.writeStallLimit().toNanos()) {
+        && nowNanos - lastPossibleCommit(primary, waitingSinceNanos)
+            >= policy.writeStallLimit().toNanos()) {
       return Optional.of(missingStandbysStall(cluster, primary));
     }
     return Optional.ofNullable(primary.writes().check())
@@ -54,6 +55,17 @@ public final class WriteStallDetector {
             stall.kind() != Kind.COMMITS_STALLED
                 || !primary.writes().confirmsSlowly(policy.writeStallLimit(), nowNanos))
         .or(() -> detectConnectionStall(primary));
+  }
+
+  /**
+   * A primary that returns without its standbys has not ended its outage, so the stall limit does
+   * not start again.
+   */
+  private static long lastPossibleCommit(NodeObservations primary, long waitingSinceNanos) {
+    NodeObservations.OutageEnd comeback = primary.comeback();
+    return comeback != null && comeback.sinceNanos() == waitingSinceNanos
+        ? comeback.beforeNanos()
+        : waitingSinceNanos;
   }
 
   /** A failover would not fix a connection limit or a login, so those are not a write stall. */

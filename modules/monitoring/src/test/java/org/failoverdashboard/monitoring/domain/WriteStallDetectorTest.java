@@ -90,6 +90,30 @@ class WriteStallDetectorTest {
   }
 
   @Test
+  void primaryThatReturnsWithoutStandbysDoesNotEndItsOutage() {
+    observationScenario.at(100).fails("eu", FailureKind.REFUSED);
+    observationScenario.at(10_000).responds("eu", primaryWithoutStandbys());
+    assertThat(diagnosisKind()).isEqualTo(Kind.COMMITS_STALLED);
+
+    observationScenario.at(10_100).responds("eu", primaryWithQuorum());
+    observationScenario.at(10_200).responds("eu", primaryWithoutStandbys());
+    assertThat(diagnosisKind()).isNotEqualTo(Kind.COMMITS_STALLED);
+  }
+
+  @Test
+  void commitsResumeOnlyWhenTheConnectedStandbyConfirms() {
+    ServerState standbyBehind =
+        synchronousPrimary("0/9000000", "ANY 1 (us, ap)", sender("us", "quorum", null));
+    observationScenario.at(100).responds("eu", synchronousPrimary("0/9000000", "ANY 1 (us, ap)"));
+    observationScenario.at(200).responds("eu", standbyBehind);
+    assertThat(observationScenario.observations("eu").writes().committingSinceNanos()).isNull();
+
+    observationScenario.at(900).withWriteCheck("eu", ACCEPTED);
+    assertThat(observationScenario.observations("eu").writes().committingSinceNanos())
+        .isEqualTo(ObservationScenario.toNanos(900));
+  }
+
+  @Test
   void returningStandbyResetsStallTimer() {
     observationScenario.at(100).responds("eu", primaryWithoutStandbys());
     observationScenario.at(2_000).responds("eu", primaryWithQuorum());

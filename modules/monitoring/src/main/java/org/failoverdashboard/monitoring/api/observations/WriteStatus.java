@@ -3,8 +3,8 @@ package org.failoverdashboard.monitoring.api.observations;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,10 @@ public record WriteStatus(
   /** Returns the status after a successful probe. */
   WriteStatus afterProbe(Observation observation, ServerState previous, ServerState state) {
     if (!state.commitsLackStandbys()) {
-      Long sinceNanos = Objects.requireNonNullElse(committingSinceNanos, observation.atNanos());
+      Long sinceNanos =
+          committingSinceNanos == null && hasConfirmed(state, previous.position())
+              ? Long.valueOf(observation.atNanos())
+              : committingSinceNanos;
       boolean writable = !state.inRecovery() && !state.readOnly();
       return new WriteStatus(
           check,
@@ -53,11 +56,18 @@ public record WriteStatus(
 
   /** Returns the status after a test write. */
   WriteStatus withCheck(@Nullable WriteCheck latestCheck) {
+    Long sinceNanos =
+        committingSinceNanos == null
+                && waitingSinceNanos == null
+                && latestCheck != null
+                && latestCheck.result() instanceof WriteCheck.Accepted
+            ? Long.valueOf(latestCheck.toldNanos())
+            : committingSinceNanos;
     return new WriteStatus(
         latestCheck,
         waitingSinceNanos,
         connectFailure,
-        isFailure(latestCheck) ? null : committingSinceNanos,
+        isFailure(latestCheck) ? null : sinceNanos,
         slowConfirmationNanos);
   }
 
@@ -77,6 +87,14 @@ public record WriteStatus(
   /** Whether commits are slow but not blocked: the standbys confirmed some within the limit. */
   public boolean confirmsSlowly(Duration limit, long nowNanos) {
     return slowConfirmationNanos != null && nowNanos - slowConfirmationNanos < limit.toNanos();
+  }
+
+  /**
+   * A standby counts as synchronous once its WAL is sent, even if it hangs or has not received it
+   * yet.
+   */
+  private static boolean hasConfirmed(ServerState state, Lsn position) {
+    return confirmingSender(state).map(it -> it.flushed().compareTo(position) >= 0).orElse(true);
   }
 
   private static boolean confirmedSlowly(ServerState previous, ServerState state) {
