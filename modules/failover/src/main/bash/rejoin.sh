@@ -276,8 +276,20 @@ start_or_explain() { # NAME
 
 read_control() { controlled=$(as_postgres env LC_ALL=C "$BIN/pg_controldata" -D "$DATA" 2>&1); }
 control() { sed -n "s/^$1: *//p" <<<"$controlled"; }
-is_standby() { [[ $(control 'Database cluster state') =~ ^(in\ archive|shut\ down\ in)\ recovery$ ]]; }
-is_shut_down() { [[ $(control 'Database cluster state') == 'shut down'* ]]; }
+is_standby() { [[ $(cluster_state) =~ ^(in\ archive|shut\ down\ in)\ recovery$ ]]; }
+is_shut_down() { [[ $(cluster_state) == 'shut down'* ]]; }
+
+# A primary that is stopped during crash recovery also records "shut down in recovery" (xlog.c, CreateRestartPoint).
+# It has no minimum recovery point, or still the one from its promotion, and its files can be newer than that.
+cluster_state() {
+  local recorded
+  recorded=$(control 'Database cluster state')
+  if [[ $recorded == 'shut down in recovery' && ! -e $DATA/standby.signal &&
+    $(control "Min recovery ending loc's timeline") != "$(control "Latest checkpoint's TimeLineID")" ]]; then
+    recorded='in crash recovery'
+  fi
+  echo "$recorded"
+}
 
 # Runs SQL from standard input in single-user mode, which has no clients, background workers or autovacuum.
 # wal_keep_size stops its checkpoints from recycling the WAL that pg_rewind needs. With archive_mode, its shutdown would
@@ -1499,6 +1511,7 @@ scan_wal() { # PROGRAM
   # shellcheck disable=SC2016 # awk expands these
   { as_postgres env TZ=UTC LC_ALL=C "$BIN/pg_waldump" -p "$saving/work" -t "$(own_timeline)" -s "$(format_lsn $((first * segment_size)))" \
     -e "$(format_lsn $(((last + 1) * segment_size)))" 2>/dev/null || true; } |
+    LC_ALL=C sed '/^rmgr: LogicalMessage/s/; payload (.*//' | # mawk needs minutes to read a line of many megabytes
     (cd "$saving/work" && as_postgres env LC_ALL=C awk -v diverged="$(format_lsn "$diverged")" -v row_limit="$REPORT_ROWS" '
       function found(pattern) { return match($0, pattern) ? substr($0, RSTART, RLENGTH) : "" }
       function digits(text) { gsub(/[^0-9]/, "", text); return text }

@@ -6,6 +6,7 @@ scan_wal() { # PROGRAM
   # shellcheck disable=SC2016 # awk expands these
   { as_postgres env TZ=UTC LC_ALL=C "$BIN/pg_waldump" -p "$saving/work" -t "$(own_timeline)" -s "$(format_lsn $((first * segment_size)))" \
     -e "$(format_lsn $(((last + 1) * segment_size)))" 2>/dev/null || true; } |
+    LC_ALL=C sed '/^rmgr: LogicalMessage/s/; payload (.*//' | # mawk needs minutes to read a line of many megabytes
     (cd "$saving/work" && as_postgres env LC_ALL=C awk -v diverged="$(format_lsn "$diverged")" -v row_limit="$REPORT_ROWS" '
       function found(pattern) { return match($0, pattern) ? substr($0, RSTART, RLENGTH) : "" }
       function digits(text) { gsub(/[^0-9]/, "", text); return text }

@@ -190,8 +190,20 @@ start_or_explain() { # NAME
 
 read_control() { controlled=$(as_postgres env LC_ALL=C "$BIN/pg_controldata" -D "$DATA" 2>&1); }
 control() { sed -n "s/^$1: *//p" <<<"$controlled"; }
-is_standby() { [[ $(control 'Database cluster state') =~ ^(in\ archive|shut\ down\ in)\ recovery$ ]]; }
-is_shut_down() { [[ $(control 'Database cluster state') == 'shut down'* ]]; }
+is_standby() { [[ $(cluster_state) =~ ^(in\ archive|shut\ down\ in)\ recovery$ ]]; }
+is_shut_down() { [[ $(cluster_state) == 'shut down'* ]]; }
+
+# A primary that is stopped during crash recovery also records "shut down in recovery" (xlog.c, CreateRestartPoint).
+# It has no minimum recovery point, or still the one from its promotion, and its files can be newer than that.
+cluster_state() {
+  local recorded
+  recorded=$(control 'Database cluster state')
+  if [[ $recorded == 'shut down in recovery' && ! -e $DATA/standby.signal &&
+    $(control "Min recovery ending loc's timeline") != "$(control "Latest checkpoint's TimeLineID")" ]]; then
+    recorded='in crash recovery'
+  fi
+  echo "$recorded"
+}
 
 # Runs SQL from standard input in single-user mode, which has no clients, background workers or autovacuum.
 # wal_keep_size stops its checkpoints from recycling the WAL that pg_rewind needs. With archive_mode, its shutdown would

@@ -4,6 +4,7 @@
 # Run it as a non-root user. PG_BIN selects the PostgreSQL version. Scenarios:
 #   interrupted  all kinds of changes are lost; saving fails once, then pg_rewind is killed
 #   snapshot     a is restarted from an older snapshot and writes
+#   recovering   a is stopped during its crash recovery
 #   rows         the changes in lost-rows.sql are lost; writes what b should hold after a restore to "expected"
 #   restore      after rows: applies restore.sql to b, and writes its rows to "restored"
 #   large        MEGABYTES (1024) of WAL are lost; prints the time, with 256 MB of address space per process
@@ -140,6 +141,18 @@ snapshot() {
   mkdir archive
   rejoin
   ! grep -rq 'wrong history' archive || false
+}
+
+recovering() {
+  sql "$a" "alter system set max_wal_size = '1GB'; select pg_reload_conf(); insert into other select generate_series(1, 1000000)" >/dev/null
+  promote
+  sql "$a" "insert into orders values (4, 'lost')"
+  stop a immediate
+  "$bin/pg_ctl" -D "$here/a" -l a.log -W start >/dev/null
+  until grep -qr 'redo starts' a/log; do sleep 0.01; done
+  stop a fast
+  [[ $("$bin/pg_controldata" a) == *'shut down in recovery'* ]]
+  rejoin
 }
 
 rows() {

@@ -102,6 +102,13 @@ class RejoinScriptIT {
   }
 
   @Test
+  void primaryThatWasStoppedDuringCrashRecoveryIsRewound() throws Exception {
+    runDivergenceScenario("recovering");
+
+    assertThat(directory.resolve("output")).content().contains("rewinding", "\"lost\"");
+  }
+
+  @Test
   void primaryThatDivergedBeforeTimelineSwitchRejoinsByBaseBackup() throws Exception {
     ScriptReport.Parts parts = runDivergenceScenario("snapshot");
 
