@@ -133,6 +133,31 @@ class ClientAddressIT extends DedicatedLab {
     assertThat(Objects.requireNonNull(status().lastInterruption()).after()).isBefore(duringOutage);
   }
 
+  @Test
+  void testOfALostPrimaryDoesNotLengthenTheClientOutage() throws IOException {
+    LabNode primary = lab.primary();
+    // While the route is wrong, a test is waiting on the primary most of the time.
+    startHaproxy(listen("1", lab.standbys().getFirst()));
+    declare(Map.of("address", "127.0.0.1:" + port));
+    lab.await(
+        "a running test",
+        () ->
+            FaultLab.queryText(
+                    primary, "select count(*) from pg_stat_activity where wait_event = 'PgSleep'")
+                .equals("2"));
+
+    lab.pause(primary);
+    try {
+      startHaproxy(listen("1", lab.awaitFailoverFrom(primary)));
+      Instant routed = lab.time.now();
+      awaitConfirmed();
+      assertThat(Objects.requireNonNull(status().lastInterruption()).until())
+          .isBefore(routed.plusSeconds(4));
+    } finally {
+      lab.resume(primary);
+    }
+  }
+
   private void assertUnverified(String reason) {
     ClientProblem problem = awaitProblem();
     assertThat(problem.cause()).as(problem.detail()).isEqualTo(Cause.ADDRESS_UNVERIFIED);

@@ -5,9 +5,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.failover.api.ClientPaths.AddressStatus;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -66,11 +72,7 @@ final class AddressMonitor {
   }
 
   private void testIfDue() throws InterruptedException {
-    Node primary =
-        context
-            .primary(probe.cluster())
-            .filter(node -> context.acceptsWrites(probe.cluster(), node))
-            .orElse(null);
+    Node primary = writablePrimary().orElse(null);
     if (misrouted != null && context.primary(probe.cluster()).isEmpty()) {
       // The cluster now follows another one, so no route can be wrong.
       misrouted = null;
@@ -122,10 +124,11 @@ final class AddressMonitor {
 
   private void test(Node primary) throws SQLException, InterruptedException {
     long startNanos = context.time().nanoTime();
-    if (probe.reaches(
-        primary,
-        history.awaitsFirstSuccess() ? 1 : CONNECTIONS,
-        isMeasuring() ? FAST_INTERVAL : TIMEOUT)) {
+    Optional<Boolean> reached = reachesWhilePrimary(primary);
+    if (reached.isEmpty()) {
+      return;
+    }
+    if (reached.get()) {
       history.recordSuccess(context.time().now());
       if (history.isConfirmed()) {
         misrouted = null;
@@ -148,6 +151,46 @@ final class AddressMonitor {
           new ClientProblem(ClientProblem.Cause.ADDRESS_MISROUTED, address, probe.explain(primary));
       nextExplanationNanos = context.deadlineAfter(EXPLANATION_INTERVAL);
     }
+  }
+
+  /**
+   * Returns empty once the node is no longer the writable primary. A test of a lost host ends only
+   * at its timeout, and waiting for that would count as client outage.
+   */
+  private Optional<Boolean> reachesWhilePrimary(Node primary)
+      throws SQLException, InterruptedException {
+    int connections = history.awaitsFirstSuccess() ? 1 : CONNECTIONS;
+    Duration timeout = isMeasuring() ? FAST_INTERVAL : TIMEOUT;
+    FutureTask<Boolean> test = new FutureTask<>(() -> probe.reaches(primary, connections, timeout));
+    probe.cancels().threads().newThread(test).start();
+    while (true) {
+      try {
+        return Optional.of(test.get(FAST_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+      } catch (TimeoutException _) {
+        if (writablePrimary().filter(node -> node.id().equals(primary.id())).isEmpty()) {
+          return Optional.empty();
+        }
+      } catch (ExecutionException failure) {
+        if (failure.getCause() instanceof SQLException error) {
+          throw error;
+        }
+        throw new IllegalStateException(failure.getCause());
+      }
+    }
+  }
+
+  /**
+   * Load balancers follow a promoted node before its publication, which may have to wait for the
+   * control database.
+   */
+  private Optional<Node> writablePrimary() {
+    return context
+        .monitoring()
+        .cluster(probe.cluster())
+        .map(ClusterObserved::observations)
+        .flatMap(it -> Optional.ofNullable(it.successor()).flatMap(it.cluster()::node))
+        .or(() -> context.primary(probe.cluster()))
+        .filter(node -> context.acceptsWrites(probe.cluster(), node));
   }
 
   private void publish(@Nullable String routedTo, @Nullable ClientProblem problem) {
