@@ -137,6 +137,7 @@ final class ReadinessQueries {
           name in ('default_transaction_read_only', 'primary_conninfo', 'synchronous_standby_names')
           or name = 'synchronous_commit' and setting in ('off', 'local'))
         """);
+    // Under frequent updates, replay waits briefly for every query, including this one.
     QUERIES_BY_KIND.put(
         Kind.REPLAY,
         """
@@ -144,6 +145,11 @@ final class ReadinessQueries {
           case when pg_is_in_recovery() and pg_is_wal_replay_paused() then 'paused' else '' end,
           case when coalesce(wait_event_type || '/' || wait_event, '') = '%s' then 'archive'
             when coalesce(wait_event_type || '/' || wait_event, '') !~ '%s' then ''
+            when not exists (
+                select from pg_stat_activity
+                where backend_type = 'client backend' and pid <> pg_backend_pid()
+                  and not (application_name = 'failover-dashboard' and usename = session_user)
+                  and (xact_start < clock_timestamp() - interval '1 s' or state = 'disabled')) then ''
             when not current_setting('is_superuser')::bool and exists (
                 select from pg_stat_activity join pg_roles on pg_roles.oid = usesysid and rolsuper
                 where backend_type = 'client backend'

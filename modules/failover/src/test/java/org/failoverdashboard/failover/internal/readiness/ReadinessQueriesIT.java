@@ -182,7 +182,7 @@ final class ReadinessQueriesIT {
     try (Connection report = standby.server().connect("postgres")) {
       report.createStatement().execute("set track_activities = " + trackActivities);
       report.setAutoCommit(false);
-      report.createStatement().execute("select from reported");
+      report.createStatement().execute("select from reported; select pg_sleep(1)");
       execute(primary, "set synchronous_commit = local", "drop table reported");
       awaitQueryResult(
           standby,
@@ -196,6 +196,25 @@ final class ReadinessQueriesIT {
       assertThat(facts(inspectAsSuperuser(standby), Kind.REPLAY))
           .extracting(Fact::more)
           .containsExactly("sessions");
+    }
+  }
+
+  @Test
+  void inspectionDoesNotReportItselfAsBlockingReplay() throws SQLException {
+    execute(primary, "create table inspected as select 1 id");
+    awaitQueryResult(standby, "select count(*) from pg_class where relname = 'inspected'", "1");
+    try (Connection inspection = standby.server().connect("postgres")) {
+      inspection.createStatement().execute("begin; select from inspected");
+      execute(primary, "drop table inspected");
+      awaitQueryResult(
+          standby,
+          "select %s ~ '%s'"
+              .formatted(ReplayProgress.STARTUP_WAIT_SQL, ReplayProgress.CONFLICT_REGEX),
+          "t");
+
+      assertThat(facts(ReadinessQueries.collectFacts(inspection, node(standby)), Kind.REPLAY))
+          .extracting(Fact::more)
+          .containsExactly("");
     }
   }
 
