@@ -40,7 +40,9 @@ public final class NodeViewFactory {
       Instant now) {
     Optional<ServerState> state = observed.current();
     Optional<Lsn> replayedLsn = state.filter(ServerState::inRecovery).map(ServerState::replayed);
-    Optional<Duration> lagTime = replayedLsn.flatMap(lsn -> lagTracker.lagOf(lsn, nowNanos));
+    Optional<Duration> lagTime =
+        replayedLsn.flatMap(
+            lsn -> lagTracker.lagOf(lsn, lastCommitAge(state.orElseThrow()), nowNanos));
     Optional<Long> lagBytes =
         replayedLsn.flatMap(lsn -> lagTracker.last().map(end -> end.bytesAheadOf(lsn)));
     Judged judged = classify(cluster, observed, lagTime, nowNanos);
@@ -65,6 +67,13 @@ public final class NodeViewFactory {
         observed.lastAnswer() == null ? null : observed.lastAnswer().at(),
         before != null && before.state() == judged.state() ? before.since() : now,
         null);
+  }
+
+  private static Duration lastCommitAge(ServerState standby) {
+    return Optional.ofNullable(standby.recovery())
+        .map(ReplayProgress::lastCommitAt)
+        .map(committedAt -> Duration.between(committedAt, standby.serverClock()))
+        .orElse(Duration.ZERO);
   }
 
   private static Judged classify(

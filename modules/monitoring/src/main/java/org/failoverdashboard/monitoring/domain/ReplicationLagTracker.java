@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records the primary's WAL positions over time, to compute replication lag in seconds. An idle
@@ -19,27 +20,39 @@ public final class ReplicationLagTracker {
   private static final int MAX_MARKS = 2_048;
   private static final long MAX_MARK_GAP_NANOS = Duration.ofMinutes(2).toNanos();
 
-  private record Mark(Lsn position, long atNanos) {}
+  /** Probes that are further apart leave the age of the WAL between them unknown. */
+  private static final long MAX_PROBE_GAP_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /**
+   * @param followsGap whether the primary was not observed just before
+   */
+  private record Mark(Lsn position, long atNanos, boolean followsGap) {}
 
   private final Deque<Mark> olderMarks = new ArrayDeque<>();
   private final Deque<Mark> recentMarks = new ArrayDeque<>();
+  private long lastProbeNanos;
 
   /** Records the primary's position, unless it has not advanced. */
   public void record(Lsn position, long atNanos) {
     Mark last = recentMarks.peekLast();
+    boolean followsGap = last == null || atNanos - lastProbeNanos > MAX_PROBE_GAP_NANOS;
+    lastProbeNanos = atNanos;
     if (last != null && position.compareTo(last.position()) <= 0) {
       return;
     }
     if (recentMarks.size() == MAX_MARKS) {
       moveToOlderMarks(recentMarks.removeFirst());
     }
-    recentMarks.addLast(new Mark(position, atNanos));
+    recentMarks.addLast(new Mark(position, atNanos, followsGap));
   }
 
   private void moveToOlderMarks(Mark mark) {
     Mark last = olderMarks.peekLast();
     Mark next = recentMarks.peekFirst();
-    if (last != null && next != null && next.atNanos() - last.atNanos() <= MAX_MARK_GAP_NANOS) {
+    if (!mark.followsGap()
+        && last != null
+        && next != null
+        && next.atNanos() - last.atNanos() <= MAX_MARK_GAP_NANOS) {
       return;
     }
     if (olderMarks.size() == MAX_MARKS) {
@@ -65,23 +78,39 @@ public final class ReplicationLagTracker {
    * @return empty before the primary was seen
    */
   public Optional<Duration> lagOf(Lsn replayed, long nowNanos) {
+    return lagOf(replayed, Duration.ZERO, nowNanos);
+  }
+
+  /**
+   * Also counts the time in which the primary was not observed: during a partition, and before a
+   * promotion or this instance's start.
+   *
+   * @param lastCommitAge the age of the last commit that the standby has replayed
+   */
+  public Optional<Duration> lagOf(Lsn replayed, Duration lastCommitAge, long nowNanos) {
     if (recentMarks.isEmpty()) {
       return Optional.empty();
     }
-    // Search newest first: this runs after every probe, and standbys are rarely far behind.
-    long sinceNanos = nowNanos;
+    Mark mark = firstBeyond(replayed);
+    if (mark == null) {
+      return Optional.of(Duration.ZERO);
+    }
+    Duration observed = Duration.ofNanos(Math.max(0, nowNanos - mark.atNanos()));
+    return Optional.of(
+        mark.followsGap() && lastCommitAge.compareTo(observed) > 0 ? lastCommitAge : observed);
+  }
+
+  /** Searches newest first: this runs after every probe, and standbys are rarely far behind. */
+  private @Nullable Mark firstBeyond(Lsn replayed) {
+    Mark first = null;
     for (Deque<Mark> marks : List.of(recentMarks, olderMarks)) {
       for (Mark mark : marks.reversed()) {
         if (mark.position().compareTo(replayed) <= 0) {
-          return elapsedSince(sinceNanos, nowNanos);
+          return first;
         }
-        sinceNanos = mark.atNanos();
+        first = mark;
       }
     }
-    return elapsedSince(sinceNanos, nowNanos);
-  }
-
-  private static Optional<Duration> elapsedSince(long sinceNanos, long nowNanos) {
-    return Optional.of(Duration.ofNanos(Math.max(0, nowNanos - sinceNanos)));
+    return first;
   }
 }

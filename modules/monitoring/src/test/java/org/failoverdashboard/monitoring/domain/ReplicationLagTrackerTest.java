@@ -82,6 +82,20 @@ class ReplicationLagTrackerTest {
   }
 
   @Test
+  void lastCommitDatesOnlyWalThatWasWrittenUnobserved() {
+    Duration lastCommitAge = Duration.ofHours(1);
+    long now = ObservationScenario.toNanos(40_000);
+    record(100, 0);
+    record(200, 1_000);
+    record(300, 39_000);
+
+    assertThat(lagTracker.lagOf(new Lsn(50), lastCommitAge, now)).contains(lastCommitAge);
+    assertThat(lagTracker.lagOf(new Lsn(100), lastCommitAge, now)).contains(Duration.ofSeconds(39));
+    assertThat(lagTracker.lagOf(new Lsn(200), lastCommitAge, now)).contains(lastCommitAge);
+    assertThat(lagTracker.lagOf(new Lsn(300), lastCommitAge, now)).contains(Duration.ZERO);
+  }
+
+  @Test
   void clearDiscardsAllSamples() {
     record(100, 0);
     lagTracker.clear();
