@@ -79,6 +79,15 @@ class TimelineProofTest {
   }
 
   @Test
+  void standbyThatReplaysItsStreamAfterTheRetryIntervalIsNotDiverged() {
+    probeStandby("0/3800110", "0/3800010", RETRY_WAIT);
+    probeStandby("0/3800110", "0/3800010", RETRY_WAIT);
+    probeStandby("0/3800110", "0/3800110", RETRY_WAIT);
+
+    assertThat(standby().hasProvenHistory()).isTrue();
+  }
+
+  @Test
   void standbyBeyondPrimaryStaysDivergedUntilItIsRewound() {
     probeStandby("0/4000000", "0/4000000", null);
     probePrimary("0/3800010");

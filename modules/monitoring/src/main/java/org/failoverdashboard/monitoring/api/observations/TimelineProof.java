@@ -98,7 +98,15 @@ public record TimelineProof(Status status, int recordedTimeline, Lsn replayed) {
       return current;
     }
     if (sameRun && earlier.status == Status.DIVERGED) {
-      return earlier;
+      // When its stream breaks, a standby can sleep for wal_retrieve_retry_interval before it
+      // replays valid WAL.
+      return current != null
+              && earlier.recordedTimeline < timeline
+              && current.status == Status.STREAMED
+              && current.replayed.compareTo(earlier.replayed) > 0
+              && current.replayed.equals(reading.held())
+          ? current.with(Status.REPLAYED)
+          : earlier;
     }
     if (current == null) {
       return null;
