@@ -20,8 +20,8 @@ if [ "$1" = sandbox ]; then
     die "$CAMPAIGN_RELEASE has no bin/failover. Give --release the directory of an unpacked release."
   CAMPAIGN_HOSTS=$(mktemp -d)
   export CAMPAIGN_HOSTS CAMPAIGN_RELEASE
-  trap 'rmdir "$CAMPAIGN_HOSTS"' EXIT
-  setpriv --pdeathsig KILL unshare --net --ipc --pid --mount-proc --fork --kill-child=TERM "$script" init "${@:2}"
+  setpriv --pdeathsig KILL unshare --net --ipc --pid --mount-proc --fork --kill-child=TERM setsid "$script" init "${@:2}" &
+  wait $!
   exit
 fi
 
@@ -36,7 +36,7 @@ data=$disk/$version/main conf=/etc/postgresql/$version/main
 is_on() { [ -e "$own/pid" ]; }
 
 # Servers have a lower priority than the clients and the packet delay, so that load does not distort the records.
-inside() { nice -n 5 nsenter --target "$(<"$own/pid")" --all -- "$@"; }
+inside() { nice -n $((${version:+4} + 1)) nsenter --target "$(<"$own/pid")" --all -- "$@"; }
 as_postgres() { inside setpriv --reuid postgres --regid postgres --init-groups env HOME=$disk "$@"; }
 signal_all() { inside bash -c "kill -$1 -1"; }
 # nsenter stops together with its child, and would then never reap it.
@@ -109,11 +109,21 @@ start_server() {
   fi
 }
 
+# limit_host_checks LOCK: runs at each SSH login. All hosts share this machine's processors, so only one runs its periodic
+# check at a time, with the lowest priority. The others time out, which the product reports as not verified.
+limit_host_checks() {
+  [[ ${SSH_ORIGINAL_COMMAND-} == *check* ]] || return 0
+  exec 5<"$1"
+  flock -w 5 5 || exec sleep 10
+  { renice -n 19 $$ && echo 19 >/proc/$$/autogroup; } &>/dev/null
+}
+
 # install_node PRIMARY_ADDRESS SLOT SETTING...: a Debian server, before ./failover setup.
 install_node() {
   inside sh -c 'rm -rf /etc/postgresql/* /etc/ssh/ssh_host_* && ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/ssh_host_ed25519_key'
   inside useradd -l -M -d "$hosts/dba" -p '*' dba
   inside tee /etc/sudoers.d/dba <<<'dba ALL=(ALL) NOPASSWD: ALL'
+  inside tee /etc/ssh/sshd_config.d/campaign.conf <<<'KexAlgorithms curve25519-sha256' # the default takes far more CPU time
   inside /usr/sbin/sshd
   inside pg_createcluster --locale C.UTF-8 --port 5432 --logfile /var/log/postgresql/postgres.log "$version" main -- --no-sync
   install -d -o postgres "$hosts/archive-$cluster"
@@ -121,8 +131,9 @@ install_node() {
   printf '%s\n' "listen_addresses = '*'" "unix_socket_directories = '/run/postgresql'" "cluster_name = '$host'" "${@:3}" |
     inside tee -a "$conf/postgresql.conf"
   printf '%s\n' 'host replication replicator 10.0.0.0/16 scram-sha-256' 'host all app 10.0.0.0/16 trust' \
-    "host all postgres ${address%.*}.1/32 trust" | inside tee -a "$conf/pg_hba.conf"
+    'host all postgres 10.0.0.0/16 trust' | inside tee -a "$conf/pg_hba.conf"
   inside install -m 600 -o postgres /dev/stdin $disk/.pgpass <<<'*:*:*:replicator:fault-campaign'
+  inside tee $disk/.bashrc <<<"$(declare -f limit_host_checks); limit_host_checks $hosts/dba/key.pub"
   if [ "$1" != "$address" ]; then
     inside rm -r "$data"
     as_postgres pg_basebackup -h "$1" -U replicator -D "$data" -c fast -R --no-sync ${2:+-C -S "$2"}
@@ -197,14 +208,16 @@ remove_hosts() {
 
 case $1 in
   init)
+    # Linux may share the processors by session. The clients and instances run in this one.
+    [ ! -e /proc/self/autogroup ] || echo -15 >/proc/self/autogroup
     mount -t tmpfs -o mode=755,size=80% hosts "$hosts"
     mkdir -p "$hosts/dba/.ssh"
     ssh-keygen -q -t ed25519 -N '' -f "$hosts/dba/key"
     cp "$hosts/dba/key.pub" "$hosts/dba/.ssh/authorized_keys"
     create_network
     # A process that waits for a frozen disk cannot be killed, so the disks are thawed first.
-    trap remove_hosts EXIT
-    trap 'kill -KILL $!; exit 130' INT TERM
+    trap 'remove_hosts; umount -l "$hosts"; rmdir "$hosts"' EXIT
+    trap 'kill -KILL $!; exit 130' TERM
     "${@:2}" &
     wait $!
     ;;

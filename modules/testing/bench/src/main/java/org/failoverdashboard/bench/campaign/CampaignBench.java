@@ -88,18 +88,15 @@ public final class CampaignBench {
   }
 
   private List<ClusterServers> setUp(Installation installation) {
-    List<ClusterServers> clusters = new ArrayList<>();
-    Workers.<Runnable>inParallel(
-        List.of(
-            installation::start,
-            () ->
-                shapes.forEach(shape ->
-                    clusters.add(
-                        ClusterServers.install(context, shape, clusters.size() + 1, logs)))),
-        Runnable::run);
-    installation.protect(clusters);
+    List<ClusterServers> clusters = new CopyOnWriteArrayList<>();
+    List<Runnable> tasks = new ArrayList<>(List.of(installation::start));
+    shapes.forEach(shape ->
+        tasks.add(() ->
+            clusters.add(ClusterServers.install(context, shape, shapes.indexOf(shape) + 1, logs))));
+    Workers.inParallel(tasks, Runnable::run);
     PacketDelay.start(List.of(90, 140, 65));
     Host.runScript(context, List.of("delay"));
+    installation.protect(clusters);
     return clusters;
   }
 

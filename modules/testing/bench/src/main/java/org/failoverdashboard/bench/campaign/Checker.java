@@ -24,6 +24,7 @@ final class Checker {
   /** The write probe's interval and its stall limit. */
   private static final long STALL_DETECTION = 8_000;
 
+  private static final long SPACE_CHECK_INTERVAL = 60_000;
   private static final long TOLERANCE = 2_000;
   private static final long ROUTE_CHECK_INTERVAL = 3_000;
   private static final long SESSION_LIMIT = 15_000;
@@ -132,10 +133,13 @@ final class Checker {
                     && it.oldPrimary().equals(write.node()));
   }
 
-  /** An asynchronous former primary accepts direct connections until it is fenced. */
+  /**
+   * Until it is fenced, an asynchronous former primary accepts the clients that do not follow the
+   * routing.
+   */
   private boolean precedesFencing(Write write) {
     return isAsynchronous()
-        && write.route() == Route.DIRECT
+        && (write.route() == Route.DIRECT || write.route() == Route.RELOADED_SESSION)
         && isBySecondWriter(write)
         && evidence.faults().stream()
             .anyMatch(fault -> fault.overlaps(write.start() - 20_000, write.start()));
@@ -166,11 +170,21 @@ final class Checker {
         .flatMap(status ->
             gaps.stream()
                 .filter(gap ->
-                    status.at() > gap.start() + STALL_DETECTION + 2 * TOLERANCE
+                    status.at() > gap.start() + detectionTime(gap) + 2 * TOLERANCE
                         && status.at() < gap.end() - 2 * TOLERANCE)
                 .map(gap ->
                     "%s reported a healthy cluster at %s, but %s"
                         .formatted(status.instance(), Timeline.time(status.at()), describe(gap))));
+  }
+
+  private long detectionTime(Gap gap) {
+    boolean diskIsFull =
+        evidence.faults().stream()
+            .anyMatch(fault ->
+                fault.kind() == FaultKind.FULL_DISK
+                    && !fault.affectsMember()
+                    && fault.overlaps(gap.start(), gap.start() + TOLERANCE));
+    return STALL_DETECTION + (diskIsFull ? SPACE_CHECK_INTERVAL : 0);
   }
 
   private Stream<String> staleReads() {
@@ -251,7 +265,9 @@ final class Checker {
 
   private Stream<String> hungSessions() {
     return evidence.writes().stream()
-        .filter(write -> write.route() == Route.OPEN_SESSION && !write.acknowledged())
+        .filter(write ->
+            (write.route() == Route.OPEN_SESSION || write.route() == Route.RELOADED_SESSION)
+                && !write.acknowledged())
         .flatMap(write ->
             commits.stream()
                 .filter(other ->

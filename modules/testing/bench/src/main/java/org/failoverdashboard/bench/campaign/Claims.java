@@ -116,18 +116,45 @@ final class Claims {
                 && alert.path("subject").asText().contains(node.name()));
   }
 
+  /** A fault can continue an incident of the previous round. */
   List<Incident> incidentsSince(long time) {
-    return itemsSince("/api/v1/incidents?limit=100", "started_at", time).stream()
-        .filter(it -> it.path("cluster").asText().equals(cluster))
+    return itemsSince("/api/v1/incidents?limit=100", "started_at", time - 300_000).stream()
+        .filter(
+            it -> it.path("cluster").asText().equals(cluster) && outageStart(it) >= time - 1_000)
         .map(it ->
             new Incident(
                 it.path("kind").asText(),
-                millis(it.path("started_at")),
+                outageStart(it),
                 it.path("old_primary").asText(""),
                 it.path("new_primary").asText(""),
                 it.path("loss_excluded").asBoolean(),
-                it.path("client_outage_ms").asLong(it.path("rto_ms").asLong(-1))))
+                outageMillis(it)))
         .toList();
+  }
+
+  /** An outage without a promotion is reported as the duration of its incident. */
+  private static long outageMillis(JsonNode incident) {
+    boolean recovered =
+        incident.path("state").asText().equals("RECOVERED") && incident.hasNonNull("ended_at");
+    return incident
+        .path("client_outage_ms")
+        .asLong(
+            incident
+                .path("rto_ms")
+                .asLong(
+                    recovered ? millis(incident.path("ended_at")) - outageStart(incident) : -1));
+  }
+
+  /** A switchover stops writes only after its preparation. */
+  private static long outageStart(JsonNode incident) {
+    return incident
+        .path("phases")
+        .valueStream()
+        .filter(phase ->
+            phase.path("phase").asText().equals("WRITABLE") && incident.hasNonNull("rto_ms"))
+        .map(phase -> millis(phase.path("at")) - incident.path("rto_ms").asLong())
+        .findFirst()
+        .orElse(millis(incident.path("started_at")));
   }
 
   List<JsonNode> eventsSince(long time) {

@@ -30,6 +30,8 @@ record Evidence(
     NEW_CONNECTION,
     /** Through HAProxy, without a timeout of the client's own. */
     OPEN_SESSION,
+    /** An open session that was requested before the latest reload of HAProxy. */
+    RELOADED_SESSION,
     /** To any node that accepts writes, also an isolated one. */
     DIRECT
   }

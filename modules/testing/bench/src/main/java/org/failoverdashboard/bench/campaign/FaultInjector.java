@@ -64,9 +64,8 @@ final class FaultInjector {
   /** Returns when every fault has ended. */
   void run(RoundPlan plan) {
     if (plan.reload()) {
-      installation.haproxy().run("reload-haproxy");
+      installation.reloadHaproxy();
       actions.add("HAProxy reload");
-      context.pause(Duration.ofSeconds(2));
     }
     PlannedFault first = plan.faults().getFirst();
     Optional<String> promise = plan.faults().size() == 1 ? promise(first) : Optional.empty();
@@ -160,7 +159,7 @@ final class FaultInjector {
     if (answer.status() >= 300) {
       return "refused: " + answer.body().path("detail").asText();
     }
-    String path = "/api/v1/operations/" + answer.body().path("id").asText();
+    String path = "/api/v1/operations/" + answer.body().at("/operation/id").asText();
     context.await(
         Duration.ofMinutes(3),
         Duration.ofSeconds(1),

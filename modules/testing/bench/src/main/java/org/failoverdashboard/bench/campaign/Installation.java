@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -30,6 +31,7 @@ final class Installation implements AutoCloseable {
   private final Channel channel;
   private final FaultLog faults = new FaultLog();
   private String haproxyConfiguration = "";
+  private final AtomicLong reloads = new AtomicLong();
 
   Installation(CommandContext context, int instances, Path logs) {
     this.context = context;
@@ -181,6 +183,17 @@ final class Installation implements AutoCloseable {
               + haproxy.logs().getParent()
               + ".");
     }
+  }
+
+  void reloadHaproxy() {
+    haproxy.run("reload-haproxy");
+    // The old process accepts connections until the new one is ready.
+    context.pause(Duration.ofSeconds(2));
+    reloads.incrementAndGet();
+  }
+
+  long reloads() {
+    return reloads.get();
   }
 
   int haproxyPort(String section) {

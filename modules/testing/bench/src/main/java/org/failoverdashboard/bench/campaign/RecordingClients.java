@@ -45,10 +45,20 @@ final class RecordingClients {
                     Workers.url(haproxy, port, "app", 10),
                     connection -> write(connection, Route.NEW_CONNECTION))));
     for (long pause : List.of(250L, 4_000L)) {
-      workers.repeatInSession(
-          Workers.url(haproxy, port, "app", 0),
-          pause,
-          connection -> write(connection, Route.OPEN_SESSION));
+      workers.repeat(
+          500,
+          () -> {
+            long reloads = installation.reloads();
+            workers.untilError(
+                Workers.url(haproxy, port, "app", 0),
+                pause,
+                connection ->
+                    write(
+                        connection,
+                        reloads == installation.reloads()
+                            ? Route.OPEN_SESSION
+                            : Route.RELOADED_SESSION));
+          });
     }
     for (Host node : servers.nodes()) {
       workers.repeatInSession(

@@ -62,17 +62,18 @@ final class Workers implements AutoCloseable {
 
   /** Like a pool, it connects again only after an error. */
   void repeatInSession(String url, long pauseMillis, SessionTask task) {
-    repeat(
-        Math.max(pauseMillis, 500),
-        () ->
-            inSession(
-                url,
-                connection -> {
-                  while (!closed) {
-                    task.run(connection);
-                    context.pause(Duration.ofMillis(pauseMillis));
-                  }
-                }));
+    repeat(Math.max(pauseMillis, 500), () -> untilError(url, pauseMillis, task));
+  }
+
+  void untilError(String url, long pauseMillis, SessionTask task) {
+    inSession(
+        url,
+        connection -> {
+          while (!closed) {
+            task.run(connection);
+            context.pause(Duration.ofMillis(pauseMillis));
+          }
+        });
   }
 
   /** Returns whether the task succeeded. Errors are normal during a fault. */

@@ -1,0 +1,206 @@
+package org.failoverdashboard.bench.campaign;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.failoverdashboard.bench.campaign.Evidence.Fault;
+import org.failoverdashboard.bench.campaign.Evidence.Incident;
+import org.failoverdashboard.bench.campaign.Evidence.Notification;
+import org.failoverdashboard.bench.campaign.Evidence.Outcome;
+import org.failoverdashboard.bench.campaign.Evidence.Prediction;
+import org.failoverdashboard.bench.campaign.Evidence.Read;
+import org.failoverdashboard.bench.campaign.Evidence.Route;
+import org.failoverdashboard.bench.campaign.Evidence.Status;
+import org.failoverdashboard.bench.campaign.Evidence.Write;
+import org.failoverdashboard.bench.campaign.Shape.Durability;
+import org.failoverdashboard.bench.campaign.Violation.Claim;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Each test falsifies one claim about a round in which b replaces a. The outage lasts from second
+ * 10 to second 15.
+ */
+final class CheckerTest {
+  private static final Fault POWER_LOSS =
+      new Fault(FaultKind.POWER_LOSS, List.of("a"), 10_000, 150_000);
+
+  private final List<Fault> faults = new ArrayList<>(List.of(POWER_LOSS));
+  private final List<Write> writes = new ArrayList<>();
+  private final List<Write> missing = new ArrayList<>();
+  private final List<Read> reads = new ArrayList<>();
+  private final List<Status> statuses = new ArrayList<>();
+  private final List<Notification> notifications = new ArrayList<>();
+  private final List<Prediction> predictions = new ArrayList<>();
+  private Durability durability = Durability.REGION;
+  private Incident incident = incident(true, 5_000);
+  private String unhealed = "";
+  private int copies;
+
+  CheckerTest() {
+    LongStream.rangeClosed(0, 10)
+        .forEach(second -> writes.add(commit(second, Route.NEW_CONNECTION, "a", 1)));
+    LongStream.rangeClosed(15, 200)
+        .forEach(second -> writes.add(commit(second, Route.NEW_CONNECTION, "b", 2)));
+  }
+
+  @Test
+  void acceptsACorrectFailover() {
+    statuses.add(new Status(12_000, "member1", "HEALTHY", ""));
+    notifications.add(alert("resolved", "primary-lost", 16_000));
+    predictions.add(new Prediction(POWER_LOSS, "automatic", true));
+    assertThat(violations()).isEmpty();
+  }
+
+  @Test
+  void lostRowNeedsAsynchronousReplicationAndAReportedLoss() {
+    missing.add(writes.get(10));
+    incident = incident(false, 5_000);
+    assertThat(violations()).containsExactly(Claim.NO_DATA_LOST);
+    durability = Durability.ASYNC;
+    assertThat(violations()).isEmpty();
+    incident = incident(true, 5_000);
+    assertThat(violations()).containsExactly(Claim.NO_DATA_LOST);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "REGION, DIRECT, 151, true",
+    "ASYNC, DIRECT, 151, false",
+    "ASYNC, DIRECT, 180, true",
+    "ASYNC, OPEN_SESSION, 151, true"
+  })
+  void onlyAnAsynchronousPrimaryMayAcceptDirectWritesUntilItIsFenced(
+      Durability goal, Route route, long second, boolean violated) {
+    durability = goal;
+    writes.add(commit(second, route, "a", 1));
+    assertThat(violations().contains(Claim.ONE_WRITER)).isEqualTo(violated);
+  }
+
+  @Test
+  void findsHealthyStatusDuringAnOutage() {
+    extendOutage(50_000);
+    statuses.add(new Status(30_000, "member1", "HEALTHY", ""));
+    assertThat(violations()).containsExactly(Claim.HEALTHY);
+  }
+
+  @Test
+  void findsStaleRead() {
+    reads.add(new Read(60_000, "c", 10));
+    assertThat(violations()).containsExactly(Claim.READ_POOL);
+  }
+
+  @Test
+  void findsProtectedGroupWithAFullDisk() {
+    faults.add(new Fault(FaultKind.FULL_DISK, List.of("member2"), 50_000, 90_000));
+    statuses.add(new Status(80_000, "member1", "PROTECTED", ""));
+    assertThat(violations()).containsExactly(Claim.PROTECTED);
+  }
+
+  @Test
+  void predictionCoversOnlyASingleFault() {
+    predictions.add(new Prediction(POWER_LOSS, "automatic", false));
+    assertThat(violations()).containsExactly(Claim.PREDICTION);
+    faults.add(new Fault(FaultKind.CRASH, List.of("member1"), 11_000, 12_000));
+    assertThat(violations()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2000", "11000"})
+  void findsWrongOutage(long reportedMillis) {
+    incident = incident(true, reportedMillis);
+    assertThat(violations()).containsExactly(Claim.OUTAGE);
+  }
+
+  @Test
+  void findsSessionThatStillWaits() {
+    writes.add(new Write(999, Route.OPEN_SESSION, 10_500, Evidence.OPEN, "", 0));
+    assertThat(violations()).containsExactly(Claim.OPEN_SESSIONS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"primary-lost, 30000", "failover, 100000"})
+  void findsAlertThatIsResolvedDuringItsFault(String kind, long ended) {
+    extendOutage(50_000);
+    notifications.add(alert("closed", kind, ended));
+    assertThat(violations()).isEmpty();
+    notifications.add(alert("resolved", kind, ended));
+    assertThat(violations()).containsExactly(Claim.RESOLVED);
+  }
+
+  @Test
+  void lastingOutageNeedsAnOpenCriticalAlert() {
+    extendOutage(100_000);
+    assertThat(violations()).containsExactly(Claim.NOTIFICATION);
+    notifications.add(alert("firing", "primary-lost", 14_000));
+    assertThat(violations()).isEmpty();
+    notifications.add(alert("closed", "primary-lost", 20_000));
+    assertThat(violations()).containsExactly(Claim.NOTIFICATION);
+  }
+
+  @Test
+  void findsNeedlessActionsAndAClusterThatDoesNotHeal() {
+    faults.clear();
+    copies = 1;
+    unhealed = "a receives no new rows";
+    assertThat(violations())
+        .containsExactly(Claim.NO_NEEDLESS_FAILOVER, Claim.NO_NEEDLESS_COPY, Claim.HEALS);
+  }
+
+  @Test
+  void campaignUsesNoDecisionCode() throws IOException {
+    try (Stream<Path> sources =
+        Files.list(Path.of("src/main/java/org/failoverdashboard/bench/campaign"))) {
+      for (Path source : sources.toList()) {
+        assertThat(Files.readString(source))
+            .doesNotContainPattern(
+                "org\\.failoverdashboard\\.(?!bench|launcher|lab|common\\.postgres\\.Sql)");
+      }
+    }
+  }
+
+  private void extendOutage(long end) {
+    writes.removeIf(write -> write.node().equals("b") && write.end() < end);
+    incident = incident(true, end - 10_000);
+  }
+
+  private List<Claim> violations() {
+    Shape shape = new Shape(1, 18, List.of(1, 2, 3), durability, Set.of());
+    return Checker.check(
+            new Evidence(
+                shape,
+                0,
+                200_000,
+                faults,
+                writes,
+                reads,
+                statuses,
+                List.of(incident),
+                notifications,
+                predictions,
+                new Outcome(unhealed, missing, 1, copies, 0)))
+        .stream()
+        .map(Violation::claim)
+        .toList();
+  }
+
+  private static Write commit(long second, Route route, String node, int timeline) {
+    return new Write(second, route, second * 1_000, second * 1_000, node, timeline);
+  }
+
+  private static Incident incident(boolean lossless, long outageMillis) {
+    return new Incident("FAILOVER", 10_000, "a", "b", lossless, outageMillis);
+  }
+
+  private static Notification alert(String state, String kind, long at) {
+    return new Notification(at, state, kind, true, "s1", "b replaced a", 14_000, at);
+  }
+}
