@@ -3,6 +3,8 @@ package org.failoverdashboard.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.failoverdashboard.simulation.world.ClusterSpec;
+import org.failoverdashboard.simulation.world.FinalState;
 import org.junit.jupiter.api.Test;
 
 /** Primaries whose commits wait for a standby. */
