@@ -49,10 +49,7 @@ public final class ReplicationLagTracker {
   private void moveToOlderMarks(Mark mark) {
     Mark last = olderMarks.peekLast();
     Mark next = recentMarks.peekFirst();
-    if (!mark.followsGap()
-        && last != null
-        && next != null
-        && next.atNanos() - last.atNanos() <= MAX_MARK_GAP_NANOS) {
+    if (last != null && next != null && next.atNanos() - last.atNanos() <= MAX_MARK_GAP_NANOS) {
       return;
     }
     if (olderMarks.size() == MAX_MARKS) {
