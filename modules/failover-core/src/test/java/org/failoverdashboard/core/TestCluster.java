@@ -429,12 +429,18 @@ public final class TestCluster {
 
   /** It takes writes, and that standby streams from it in that state of synchronisation. */
   public TestCluster sendsTo(String name, int timeline, String standby, String syncState) {
+    return sendsTo(name, 1000, timeline, standby, syncState);
+  }
+
+  /** The standby has confirmed the primary's position. */
+  public TestCluster sendsTo(
+      String name, long position, int timeline, String standby, String syncState) {
     return responds(
         name,
         false,
         timeline,
-        1000,
-        answer -> answer.senders = sender(standby, syncState, new Lsn(1000)));
+        position,
+        answer -> answer.senders = sender(standby, syncState, new Lsn(position)));
   }
 
   /** That standby streamed from it a second ago; it has not answered since. */

@@ -543,12 +543,12 @@ class RejoinCoordinatorTest {
   void recordsWritableEventOnceAwaitedStandbyIsSynchronous() throws FailoverLogException {
     addRejoinCandidate(true);
     fixture.testCluster =
-        failedOver().streams("alpha", 1100, 2, "beta").sendsTo("beta", 2, "alpha", "async");
+        failedOver().streams("alpha", 1100, 2, "beta").sendsTo("beta", 1100, 2, "alpha", "async");
     rejoinCoordinator.reconcile();
     assertThat(fixture.events).isEmpty();
 
     fixture.testCluster =
-        failedOver().streams("alpha", 1100, 2, "beta").sendsTo("beta", 2, "alpha", "sync");
+        failedOver().streams("alpha", 1100, 2, "beta").sendsTo("beta", 1100, 2, "alpha", "sync");
     rejoinCoordinator.reconcile();
     assertThat(fixture.eventTypes())
         .containsExactly("incident.writable", "incident.streaming_again", "incident.rejoined");
@@ -557,7 +557,7 @@ class RejoinCoordinatorTest {
   @Test
   void outageEndsWhenAnotherStandbyConfirmsWaitingCommits() throws FailoverLogException {
     addRejoinCandidate(true);
-    fixture.testCluster = failedOver().refuses("alpha").sendsTo("beta", 2, "gamma", "sync");
+    fixture.testCluster = failedOver().refuses("alpha").sendsTo("beta", 1100, 2, "gamma", "sync");
     fixture.advance(Duration.ofSeconds(5));
 
     rejoinCoordinator.reconcile();
