@@ -3,6 +3,7 @@ package org.failoverdashboard.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.failoverdashboard.simulation.postgres.SynchronousNames;
 import org.failoverdashboard.simulation.world.ClusterSpec;
 import org.failoverdashboard.simulation.world.FinalState;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,8 @@ import org.junit.jupiter.api.Test;
 final class WaitingCommitsScenariosTest {
   @Test
   void formerPrimaryRejoinsAlthoughWaitingCommitsTakeAllConnections() {
-    ClusterSpec spec = ClusterSpec.of("orders", 2, Stage.ANY_1, Stage.policy(1, 0));
+    SynchronousNames names = SynchronousNames.any(1, Stage.NODES.subList(0, 2));
+    ClusterSpec spec = ClusterSpec.of("orders", 2, names, Stage.policy(1, 0));
     try (Stage stage = Stage.create(spec, 1)) {
       stage.server(2).commits().setMaxConnections(20);
       stage.injectFault(1, "powered off:", stage.server(1)::powerOff);
