@@ -24,6 +24,9 @@ final class ClusterImpact {
   }
 
   static WriteState writes(ClusterAlertFacts cluster) {
+    if (cluster.diagnosis().acceptsWrites() && awaitsFirstCommit(cluster)) {
+      return WriteState.DOWN;
+    }
     if (cluster.diagnosis().acceptsWrites() || hasJustCommitted(cluster)) {
       return excludesClients(cluster) ? WriteState.PARTIAL : WriteState.WORKING;
     }
@@ -45,6 +48,20 @@ final class ClusterImpact {
               : WriteState.UNKNOWN;
       default -> WriteState.UNKNOWN;
     };
+  }
+
+  /**
+   * Whether the test write of a promotion still waits. The diagnosis from that time proves no
+   * commit, because it reports a stall only after the stall limit.
+   */
+  private static boolean awaitsFirstCommit(ClusterAlertFacts cluster) {
+    return cluster.incidents().stream()
+        .filter(it ->
+            it.endedAt() == null
+                && it.reached(IncidentPhase.PROMOTED).isPresent()
+                && it.reached(IncidentPhase.WRITABLE).isEmpty())
+        .anyMatch(it ->
+            cluster.view().since().isBefore(it.phases().getLast().at().plus(DIAGNOSIS_DELAY)));
   }
 
   /** Whether the test write of a promotion is newer evidence than the diagnosis. */

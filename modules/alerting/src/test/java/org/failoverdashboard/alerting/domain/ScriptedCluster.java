@@ -62,11 +62,15 @@ final class ScriptedCluster {
   }
 
   void promote(int node, long loss) {
-    primary = node;
     lostBytes = loss;
+    promoteWithoutCommit(node);
+    reach(IncidentPhase.WRITABLE);
+  }
+
+  void promoteWithoutCommit(int node) {
+    primary = node;
     set(node, NodeState.PRIMARY);
     reach(IncidentPhase.PROMOTED);
-    reach(IncidentPhase.WRITABLE);
   }
 
   void failRejoin() {

@@ -108,6 +108,24 @@ class TranscriptTest {
   }
 
   @Test
+  void outageContinuesWhileTheNewPrimaryAwaitsAStandby() {
+    orders.set(3, NodeState.MAINTENANCE);
+    orders.losePrimary();
+    orders.reach(IncidentPhase.BLOCKED);
+    system.run(20);
+    orders.promoteWithoutCommit(2);
+    orders.reach(IncidentPhase.AWAITING_STANDBY);
+    system.run(20);
+    assertThat(system.transcript("chat")).doesNotContain("Writes work", "Resolved");
+
+    orders.rejoin();
+    orders.reach(IncidentPhase.WRITABLE);
+    system.run(60);
+    assertThat(system.transcript("chat").lines().toList().getLast())
+        .contains("Resolved", "Writes work");
+  }
+
+  @Test
   void secondFailoverIsSentWhileTheFirstIsOpen() {
     failOver(orders, 2);
     system.run(60);
