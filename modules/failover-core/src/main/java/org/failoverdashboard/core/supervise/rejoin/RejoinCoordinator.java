@@ -496,10 +496,16 @@ public final class RejoinCoordinator {
             result -> recordResult(stranded, startNanos, result));
   }
 
-  /** Records the result. A failure is ignored if the node has already streamed. */
+  /**
+   * Records the result. If the node has streamed meanwhile, a failure counts only when the command
+   * may have left it stopped.
+   */
   private void recordResult(Stranded stranded, long startNanos, RejoinAction.Result result) {
     Node node = stranded.node();
-    if (Long.valueOf(startNanos).equals(attemptStartNanos.get(node.id()))) {
+    Long runningSinceNanos = attemptStartNanos.get(node.id());
+    if (runningSinceNanos == null
+        ? !result.succeeded() && !responds(stranded.cluster(), node)
+        : runningSinceNanos == startNanos) {
       snapshotFactory.rejoinEnded(node.id());
       scheduleFor(node).recordResult(result.succeeded(), time.nanoTime());
       failures.report(node.id(), result);
@@ -528,6 +534,14 @@ public final class RejoinCoordinator {
             : "the rejoin command for " + node.name() + " failed: " + result.output();
     Map<String, Object> payload = Map.of("node", node.name(), "output", result.output());
     emitEvent(stranded.incident(), stranded.cluster(), eventType, reason, payload);
+  }
+
+  private boolean responds(Cluster cluster, Node node) {
+    return monitoring
+        .cluster(cluster.id())
+        .flatMap(it -> it.observations().node(node.id()))
+        .flatMap(NodeObservations::current)
+        .isPresent();
   }
 
   private void emitEvent(

@@ -8,6 +8,7 @@ import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -132,7 +133,7 @@ final class RejoinSchedule {
     FailureKind failure = node.failure().map(ProbeResult.Failed::kind).orElse(null);
     boolean replaying =
         SnapshotFactory.startedAsStandbySince(node, attemptStartNanos)
-            && node.current().map(ServerState::recovery).filter(it -> !it.complete()).isPresent();
+            && node.current().filter(state -> isCatchingUp(state, primary.node())).isPresent();
     if (replaying
         || failure == FailureKind.STARTING_UP
         || failure == FailureKind.STARTING_OR_STOPPING) {
@@ -149,6 +150,20 @@ final class RejoinSchedule {
         && failure != null
         && !mayBePrimary
         && reachability(node) != Reachability.HOST;
+  }
+
+  /**
+   * A standby streams its last segment again from the start, on the old timeline. That can take
+   * minutes on a slow link.
+   */
+  private static boolean isCatchingUp(ServerState standby, Node primary) {
+    ServerState.Receiver receiver = standby.receiver();
+    return (standby.recovery() != null && !standby.recovery().complete())
+        || (receiver != null
+            && receiver.streaming()
+            && !standby.hasDiverged()
+            && (primary.replicationAddress().equals(receiver.from())
+                || primary.address().equals(receiver.from())));
   }
 
   private Duration retryDelay(NodeObservations primary) {

@@ -334,6 +334,40 @@ class RejoinCoordinatorTest {
   }
 
   @Test
+  void doesNotRetryRejoinWhileStandbyStreamsTheOldTimelineFromThePrimary()
+      throws FailoverLogException {
+    addRejoinCandidate(false);
+    fixture.advance(Duration.ofMinutes(-1)); // before alpha is restarted
+    reconcileAfterDelay();
+    completeLastRejoin(true);
+    fixture.testCluster = failedOver().restarted("alpha").streams("alpha", 1000, 1, "beta");
+    fixture.advance(Duration.ofMinutes(5));
+
+    rejoinCoordinator.reconcile();
+
+    assertThat(startedRejoins).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 2", "false, 1"})
+  void retriesOnlyIfAFailedCommandStoppedTheNodeAfterItStreamed(boolean stopped, int attempts)
+      throws FailoverLogException {
+    fixture.testCluster = divergedCluster();
+    reconcileAfterDelay();
+    fixture.testCluster = failedOver().streams("gamma", 1100, 2, "beta");
+    rejoinCoordinator.reconcile();
+    if (stopped) {
+      fixture.testCluster.refuses("gamma");
+    }
+    completeLastRejoin(false);
+
+    reconcileAfterDelay();
+
+    assertThat(startedRejoins).hasSize(attempts);
+    assertThat(fixture.eventTypes().contains("node.rejoin_failed")).isEqualTo(stopped);
+  }
+
+  @Test
   void retriesRejoinWhenReplayEndsWithoutStreaming() throws FailoverLogException {
     addRejoinCandidate(false);
     fixture.advance(Duration.ofMinutes(-1)); // before alpha is restarted
