@@ -62,6 +62,8 @@ wal_end() {
   last=$(last_segment)
   record=$({ as_postgres env LC_ALL=C "$BIN/pg_waldump" "$DATA/pg_wal/$(wal_name "$own_timelines" "$last")" 2>/dev/null || true; } |
     grep -a '^rmgr: ' | tail -n 1 | sed -E 's/, prev .*//; s/.* lsn: //') || true
+  # A copy that crashed before it was consistent has no backup_label, and still lacks the WAL up to that position.
+  if [[ -z $fork && -n $record ]] && (($(lsn "$replayed") <= source_position)); then replayed=0/0; fi
   printf '%s\n' $((last * segment_size + 1)) $(($(lsn "${record:-0/0}") + record_header)) $(($(checkpoint_lsn) + record_header)) \
     "$(lsn "$replayed")" | sort -n | tail -n 1
 }

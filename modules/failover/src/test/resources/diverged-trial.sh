@@ -5,6 +5,7 @@
 #   interrupted  all kinds of changes are lost; saving fails once, then pg_rewind is killed
 #   snapshot     a is restarted from an older snapshot and writes
 #   recovering   a is stopped during its crash recovery
+#   unfinished   a crashes during its first start after the rewind, before it is consistent
 #   rows         the changes in lost-rows.sql are lost; writes what b should hold after a restore to "expected"
 #   restore      after rows: applies restore.sql to b, and writes its rows to "restored"
 #   large        MEGABYTES (1024) of WAL are lost; prints the time, with 256 MB of address space per process
@@ -152,6 +153,30 @@ recovering() {
   until grep -qr 'redo starts' a/log; do sleep 0.01; done
   stop a fast
   [[ $("$bin/pg_controldata" a) == *'shut down in recovery'* ]]
+  rejoin
+}
+
+unfinished() {
+  local file offset
+  promote
+  sql "$a" "insert into orders values (4, 'lost')"
+  stop a immediate
+  sql "$b" 'checkpoint; select pg_switch_wal(); insert into other values (1); checkpoint' >/dev/null
+  IFS='|' read -r file offset < <(sql "$b" 'select * from pg_walfile_name_offset(pg_current_wal_lsn())')
+  sql "$b" 'insert into other values (2)'
+  # A busy source writes more WAL after pg_rewind has copied the last segment.
+  cat >first-start <<END
+#!/bin/sh
+truncate -s $offset a/pg_wal/$file && truncate -s 1M a/pg_wal/$file
+'$bin/pg_ctl' -D '$here/a' -l a.log -o '-c primary_conninfo=' -W start
+while [ -e a/backup_label ]; do sleep 0.01; done
+'$bin/pg_ctl' -D a -m immediate -w stop
+exit 1
+END
+  echo "START='env -C $here sh first-start'" >>rejoin.conf
+  ! rejoin || false
+  grep -q rewinding output
+  sed -i /^START=/d rejoin.conf
   rejoin
 }
 

@@ -109,6 +109,16 @@ class RejoinScriptIT {
   }
 
   @Test
+  void crashDuringTheFirstStartAfterARewindNeedsNoCopy() throws Exception {
+    run(asPostgres("bash", directory + "/diverged.sh", "unfinished", freePort(), freePort()));
+
+    assertThat(directory.resolve("output"))
+        .content()
+        .contains("needs no rewind")
+        .doesNotContain("copying");
+  }
+
+  @Test
   void primaryThatDivergedBeforeTimelineSwitchRejoinsByBaseBackup() throws Exception {
     ScriptReport.Parts parts = runDivergenceScenario("snapshot");
 
