@@ -63,10 +63,17 @@ final class Checker {
     }
   }
 
+  /** A standby that crashes during its promotion can become a primary on the old timeline. */
+  private record Writer(String node, int timeline) {
+    static Writer of(Write write) {
+      return new Writer(write.node(), write.timeline());
+    }
+  }
+
   private final Evidence evidence;
   private final List<Write> commits;
   private final List<Gap> gaps;
-  private final Map<Integer, Write> firstCommitByTimeline = new HashMap<>();
+  private final Map<Writer, Long> firstCommitTimes = new HashMap<>();
 
   private Checker(Evidence evidence) {
     this.evidence = evidence;
@@ -75,7 +82,7 @@ final class Checker {
             .filter(Write::acknowledged)
             .sorted(Comparator.comparing(Write::end))
             .toList();
-    commits.forEach(commit -> firstCommitByTimeline.putIfAbsent(commit.timeline(), commit));
+    commits.forEach(commit -> firstCommitTimes.putIfAbsent(Writer.of(commit), commit.end()));
     gaps =
         evidence.commitTimes(Route.NEW_CONNECTION).stream()
             .gather(Gatherers.windowSliding(2))
@@ -150,11 +157,14 @@ final class Checker {
   }
 
   private boolean isBySecondWriter(Write write) {
-    return firstCommitByTimeline.values().stream()
-        .anyMatch(first ->
-            !first.node().equals(write.node())
-                && first.timeline() >= write.timeline()
-                && first.end() < write.start());
+    long ownStart = firstCommitTimes.getOrDefault(Writer.of(write), write.end());
+    return firstCommitTimes.entrySet().stream()
+        .filter(other ->
+            !other.getKey().node().equals(write.node()) && other.getValue() < write.start())
+        .anyMatch(other ->
+            other.getKey().timeline() == write.timeline()
+                ? other.getValue() > ownStart
+                : other.getKey().timeline() > write.timeline());
   }
 
   private Stream<String> secondWriters() {
@@ -345,11 +355,15 @@ final class Checker {
   }
 
   /**
-   * No round writes more WAL than the nodes retain. A second promotion can reuse a timeline's
-   * number, which prevents a rewind.
+   * No round writes more WAL than the nodes retain. Two primaries with the same timeline ID prevent
+   * a rewind, and a second promotion can reuse an ID.
    */
   private Stream<String> needlessCopies() {
+    boolean sharesTimeline =
+        firstCommitTimes.keySet().stream().map(Writer::timeline).distinct().count()
+            < firstCommitTimes.size();
     return Stream.of(evidence.outcome())
+        .filter(_ -> !sharesTimeline)
         .filter(it ->
             it.copies() > 0 && it.promotions() < 2 && (it.rebuilds() == 0 || !isAsynchronous()))
         .map(it ->

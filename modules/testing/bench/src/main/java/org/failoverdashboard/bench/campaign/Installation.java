@@ -69,6 +69,7 @@ final class Installation implements AutoCloseable {
   }
 
   void protect(List<ClusterServers> clusters) {
+    await("the control database", this::commits);
     // Concurrent setups would each try to create the regions and the channel.
     api()
         .postYaml(

@@ -86,6 +86,15 @@ final class CheckerTest {
   }
 
   @Test
+  void successorOnTheOldTimelineNeedsACopyAndMustBeTheOnlyWriter() {
+    writes.replaceAll(it -> new Write(it.id(), it.route(), it.start(), it.end(), it.node(), 1));
+    copies = 1;
+    assertThat(violations()).isEmpty();
+    writes.add(commit(151, Route.DIRECT, "a", 1));
+    assertThat(violations()).containsExactly(Claim.ONE_WRITER);
+  }
+
+  @Test
   void findsHealthyStatusDuringAnOutage() {
     extendOutage(50_000);
     statuses.add(new Status(30_000, "member1", "HEALTHY", ""));
