@@ -61,6 +61,11 @@ public record LabNode(
     return queryBoolean("SELECT NOT pg_is_in_recovery()");
   }
 
+  /** False if it cannot be queried, like {@link #isPrimary}. */
+  public boolean isStandby() {
+    return queryBoolean("SELECT pg_is_in_recovery()");
+  }
+
   /** Whether it runs and receives WAL from where the others reach that node. */
   public boolean streamsFrom(LabNode primary) {
     return queryBoolean(

@@ -332,6 +332,7 @@ class ClientRoutingIT extends DedicatedLab {
             lab.controlDatabase
                 .queryTexts("select pooler from pooler_route where paused <> '{}'")
                 .isEmpty());
+    lab.awaitHealthy();
   }
 
   private UUID switchOver(LabNode target) {

@@ -329,12 +329,8 @@ final class FaultLab implements AutoCloseable {
   /** Those that run as standbys now; asked behind their proxies. */
   List<LabNode> runningStandbys() {
     return cluster.nodes().stream()
-        .filter(node -> !pausedNodes.contains(node) && isStandby(node))
+        .filter(node -> !pausedNodes.contains(node) && node.isStandby())
         .toList();
-  }
-
-  private static boolean isStandby(LabNode node) {
-    return node.server().isRunning() && !node.isPrimary();
   }
 
   void assertNonePromoted(List<LabNode> standbys) {
