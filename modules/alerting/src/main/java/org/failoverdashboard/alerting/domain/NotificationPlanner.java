@@ -241,8 +241,9 @@ public record NotificationPlanner(
     List<Alert> openAlerts = groupAlerts.stream().filter(Alert::isOpen).toList();
     if (openAlerts.isEmpty()) {
       return groupAlerts.stream()
-              .anyMatch(
-                  it -> mayContinue(it, channel) && endTime(it).plus(SUCCESSOR_WINDOW).isAfter(now))
+              .anyMatch(it ->
+                  (mayContinue(it, channel) && endTime(it).plus(SUCCESSOR_WINDOW).isAfter(now))
+                      || precedesOutage(it, channel))
           ? Optional.empty()
           : Optional.of(new Notification(notificationId, Occasion.OVER, groupAlerts));
     }
@@ -263,6 +264,20 @@ public record NotificationPlanner(
     return unacknowledgedAlerts.stream().anyMatch(alert -> isReminderDue(alert, channel))
         ? Optional.of(new Notification(notificationId, Occasion.STILL_OPEN, unacknowledgedAlerts))
         : Optional.empty();
+  }
+
+  /**
+   * Whether the end of this alert would say that writes work, although they have failed since.
+   * PagerDuty shows no text for an end.
+   */
+  private boolean precedesOutage(Alert ended, NotificationChannel channel) {
+    return channel.type() != ChannelType.PAGERDUTY
+        && ended.clusters().stream()
+            .filter(it -> !it.writes().isInterrupted())
+            .anyMatch(cluster ->
+                alerts.stream()
+                    .anyMatch(it ->
+                        it.isCurrent() && it.clustersWithoutWrites().contains(cluster.name())));
   }
 
   /** Whether the channel was notified of an outage that has ended, although its alerts have not. */

@@ -15,6 +15,9 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.failoverdashboard.alerting.api.AffectedCluster;
+import org.failoverdashboard.alerting.api.AffectedCluster.LossState;
+import org.failoverdashboard.alerting.api.AffectedCluster.WriteState;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertScope;
@@ -65,6 +68,26 @@ class NotificationPlannerTest {
     resolve(alerts.getLast(), 70);
     assertThat(deliverAt(71)).containsExactly("OVER orders billing");
     assertThat(deliverAt(72)).isEmpty();
+  }
+
+  @Test
+  void holdsAResolutionThatSaysWritesWorkDuringALaterOutage() {
+    Alert lag = LAG_ALERT.withClusters(ordersWith(WriteState.WORKING));
+    alerts.add(lag);
+    assertThat(deliverAt(5)).containsExactly("BEGUN orders");
+    resolve(lag, 60);
+    Alert outage =
+        alert("orders", "primary-lost", CRITICAL, 60).withClusters(ordersWith(WriteState.DOWN));
+    alerts.add(outage);
+
+    assertThat(deliverBetween(60, 99)).containsExactly("BEGUN orders");
+    resolve(outage, 100);
+    assertThat(deliverAt(100)).containsExactly("OVER orders", "OVER orders");
+  }
+
+  private static List<AffectedCluster> ordersWith(WriteState writes) {
+    return List.of(
+        new AffectedCluster("orders", List.of(), List.of(), writes, LossState.NO_FAILOVER));
   }
 
   @Test
@@ -474,18 +497,19 @@ class NotificationPlannerTest {
   private static Alert withState(
       Alert alert, Alert.@Nullable Acknowledged acknowledgment, @Nullable Instant end) {
     return new Alert(
-        alert.id(),
-        alert.subject(),
-        alert.kind(),
-        alert.severity(),
-        alert.summary(),
-        alert.cluster(),
-        alert.region(),
-        alert.tags(),
-        alert.openedAt(),
-        acknowledgment,
-        end,
-        alert.told());
+            alert.id(),
+            alert.subject(),
+            alert.kind(),
+            alert.severity(),
+            alert.summary(),
+            alert.cluster(),
+            alert.region(),
+            alert.tags(),
+            alert.openedAt(),
+            acknowledgment,
+            end,
+            alert.told())
+        .withClusters(alert.clusters());
   }
 
   private Alert findAlert(Alert alert) {
