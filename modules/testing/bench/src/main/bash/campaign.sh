@@ -261,9 +261,12 @@ case $1 in
   resume) firewall delete offline && signal_all CONT && continue_commands ;;
   block) firewall add "$3" ;;
   unblock) firewall delete "$3" ;;
-  fill-disk) # A failed allocation keeps the space that it got.
-    inside fallocate -l 3G $disk/ballast 2>/dev/null || true
-    [ "$(inside df -k --output=avail $disk | tail -n 1)" -lt 1024 ] || die "The disk of $host is not full."
+  fill-disk) # A failed allocation keeps the space that it got. A server may free some at once.
+    for _ in {1..10}; do
+      inside fallocate -l 3G $disk/ballast 2>/dev/null || true
+      [ "$(inside df -k --output=avail $disk | tail -n 1)" -ge 1024 ] || exit 0
+    done
+    die "The disk of $host is not full."
     ;;
   free-disk) inside rm $disk/ballast && start_server ;;
   slow-disk) touch "$own/slow-disk" && { throttle_disk "$3" &>/dev/null & } ;;

@@ -5,10 +5,13 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.LauncherException;
 
 /** The background threads of a cluster or an installation. */
 final class Workers implements AutoCloseable {
@@ -24,18 +27,22 @@ final class Workers implements AutoCloseable {
     this.context = context;
   }
 
-  /** Waits for all tasks, and then throws the failure of any. */
+  /** Throws the first failure at once, because the other tasks may wait for the failed one. */
   static <T> void inParallel(List<T> items, Consumer<T> task) {
+    CompletionService<T> tasks = new ExecutorCompletionService<>(Thread::startVirtualThread);
+    List<Future<T>> started =
+        items.stream().map(item -> tasks.submit(() -> task.accept(item), item)).toList();
     try {
-      CompletableFuture.allOf(
-              items.stream()
-                  .map(item ->
-                      CompletableFuture.runAsync(
-                          () -> task.accept(item), Thread::startVirtualThread))
-                  .toArray(CompletableFuture<?>[]::new))
-          .join();
-    } catch (CompletionException failure) {
-      throw failure.getCause() instanceof RuntimeException cause ? cause : failure;
+      for (int ended = 0; ended < started.size(); ended++) {
+        tasks.take().get();
+      }
+    } catch (ExecutionException failure) {
+      throw failure.getCause() instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException(failure);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new LauncherException("The campaign was interrupted.");
     }
   }
 
