@@ -104,6 +104,7 @@ final class Checker {
       case NO_DATA_LOST -> lostRows();
       case ONE_WRITER -> secondWriters();
       case HEALTHY -> healthyWithoutCommits();
+      case WRITES_WORK -> writesWorkWithoutCommits();
       case READ_POOL -> staleReads();
       case PROTECTED -> protectedWithoutMember();
       case PREDICTION -> failedPredictions();
@@ -178,13 +179,27 @@ final class Checker {
   private Stream<String> healthyWithoutCommits() {
     return statuses("HEALTHY")
         .flatMap(status ->
-            gaps.stream()
-                .filter(gap ->
-                    status.at() > gap.start() + detectionTime(gap) + 2 * TOLERANCE
-                        && status.at() < gap.end() - 2 * TOLERANCE)
+            detectableGapsAt(status.at())
                 .map(gap ->
                     "%s reported a healthy cluster at %s, but %s"
                         .formatted(status.instance(), Timeline.time(status.at()), describe(gap))));
+  }
+
+  private Stream<String> writesWorkWithoutCommits() {
+    return evidence.notifications().stream()
+        .filter(alert -> !alert.cluster().isEmpty() && alert.summary().contains("Writes work"))
+        .flatMap(alert ->
+            detectableGapsAt(alert.at())
+                .map(gap ->
+                    "%s said at %s that writes work, but %s"
+                        .formatted(alert.kind(), Timeline.time(alert.at()), describe(gap))));
+  }
+
+  private Stream<Gap> detectableGapsAt(long time) {
+    return gaps.stream()
+        .filter(gap ->
+            time > gap.start() + detectionTime(gap) + 2 * TOLERANCE
+                && time < gap.end() - 2 * TOLERANCE);
   }
 
   private long detectionTime(Gap gap) {

@@ -6,6 +6,7 @@ record Violation(Claim claim, String detail) {
     NO_DATA_LOST,
     ONE_WRITER,
     HEALTHY,
+    WRITES_WORK,
     READ_POOL,
     PROTECTED,
     PREDICTION,

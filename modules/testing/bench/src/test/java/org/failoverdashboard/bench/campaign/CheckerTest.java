@@ -145,6 +145,14 @@ final class CheckerTest {
     assertThat(violations()).containsExactly(Claim.RESOLVED);
   }
 
+  @ParameterizedTest
+  @CsvSource({"20000, false", "30000, true", "50000, false"})
+  void findsNotificationThatSaysWritesWorkDuringAnOutage(long at, boolean violated) {
+    extendOutage(50_000);
+    notifications.add(new Notification(at, "firing", "lag", false, "s1", "Writes work.", at, 0));
+    assertThat(violations().contains(Claim.WRITES_WORK)).isEqualTo(violated);
+  }
+
   @Test
   void lastingOutageNeedsAnOpenCriticalAlert() {
     extendOutage(100_000);
