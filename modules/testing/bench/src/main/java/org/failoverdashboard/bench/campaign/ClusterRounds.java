@@ -17,7 +17,8 @@ import org.failoverdashboard.launcher.LauncherException;
 
 /** Plays the rounds of one seed. The cluster and its clients stay in service between them. */
 final class ClusterRounds implements AutoCloseable {
-  private static final long HEALING_LIMIT_MILLIS = 180_000;
+  /** With a group on two cores, the host script gets so little CPU time that it takes minutes. */
+  private static final long HEALING_LIMIT_MILLIS = 360_000;
 
   /**
    * @param commits acknowledged to the recording clients
