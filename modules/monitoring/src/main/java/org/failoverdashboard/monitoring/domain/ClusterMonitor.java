@@ -131,6 +131,7 @@ public final class ClusterMonitor {
       if (!observation.node().equals(observations.cluster().primary())) {
         ClusterObservations newObservations = observations.after(observation);
         long atNanos = observation.atNanos();
+        lagTracker.recordStandby(newObservations, observation);
         lag.recordStandby(
             newObservations, observation.node(), atNanos, lsn -> lagTracker.lagOf(lsn, atNanos));
         return newObservations;

@@ -6,6 +6,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.Observation;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,16 +38,43 @@ public final class ReplicationLagTracker {
 
   /** Records the primary's position, unless it has not advanced. */
   public void record(Lsn position, long atNanos) {
-    Mark last = recentMarks.peekLast();
-    boolean followsGap = last == null || atNanos - lastProbeNanos > MAX_PROBE_GAP_NANOS;
+    boolean followsGap = recentMarks.isEmpty() || atNanos - lastProbeNanos > MAX_PROBE_GAP_NANOS;
     lastProbeNanos = atNanos;
-    if (last != null && position.compareTo(last.position()) <= 0) {
+    add(new Mark(position, atNanos, followsGap));
+  }
+
+  /**
+   * Records a standby's position while the primary does not respond. The primary may have written
+   * more after its last probe, and sent it to only some standbys.
+   */
+  void recordStandby(ClusterObservations cluster, Observation probe) {
+    NodeObservations primary = cluster.primary().filter(it -> it.current().isEmpty()).orElse(null);
+    if (primary == null || recentMarks.isEmpty()) {
+      return;
+    }
+    cluster
+        .node(probe.node())
+        .flatMap(NodeObservations::current)
+        .filter(state -> state.inRecovery() && state.hasProvenHistory())
+        .filter(state -> primary.lastKnown().filter(it -> hasSameTimeline(it, state)).isPresent())
+        // The received position can end inside a record, which no standby can replay.
+        .ifPresent(state -> add(new Mark(state.replayed(), probe.atNanos(), false)));
+  }
+
+  private static boolean hasSameTimeline(ServerState primary, ServerState standby) {
+    return primary.systemIdentifier().equals(standby.systemIdentifier())
+        && primary.timeline() == standby.timeline();
+  }
+
+  private void add(Mark mark) {
+    Mark last = recentMarks.peekLast();
+    if (last != null && mark.position().compareTo(last.position()) <= 0) {
       return;
     }
     if (recentMarks.size() == MAX_MARKS) {
       moveToOlderMarks(recentMarks.removeFirst());
     }
-    recentMarks.addLast(new Mark(position, atNanos, followsGap));
+    recentMarks.addLast(mark);
   }
 
   private void moveToOlderMarks(Mark mark) {

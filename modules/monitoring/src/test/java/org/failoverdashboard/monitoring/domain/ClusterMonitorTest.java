@@ -10,6 +10,7 @@ import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.monitoring.ObservationScenario;
@@ -130,6 +131,27 @@ class ClusterMonitorTest {
 
     clock.pass(Duration.ofMillis(2));
     assertThat(monitor.current().diagnosis().kind()).isEqualTo(Diagnosis.Kind.UNKNOWN);
+  }
+
+  @Test
+  void lagCountsWalThatOnlyAnotherStandbyReceivedFromALostPrimary() {
+    ManualTime clock = new ManualTime();
+    Cluster three = ObservationScenario.cluster("eu", "us", "ap");
+    ClusterMonitor monitor =
+        new ClusterMonitor(three, countingListener(new AtomicInteger()), clock);
+    BiConsumer<Integer, ProbeResult> probe =
+        (node, result) ->
+            monitor.observed(
+                new Observation(
+                    three.nodes().get(node).id(), "fra-1", clock.now(), clock.nanoTime(), result));
+    probe.accept(0, new ProbeResult.Answered(ServerStates.primary("0/1000")));
+    probe.accept(0, new ProbeResult.Failed(FailureKind.TIMED_OUT, "no answer"));
+    probe.accept(1, new ProbeResult.Answered(ServerStates.standbyOf("eu", "0/2000")));
+
+    clock.pass(Duration.ofSeconds(20));
+    probe.accept(2, new ProbeResult.Answered(ServerStates.standbyOf("us", "0/1000")));
+
+    assertThat(monitor.view().nodes().getLast().lagTime()).isEqualTo(Duration.ofSeconds(20));
   }
 
   private Observation successTwoSecondsAgo() {
