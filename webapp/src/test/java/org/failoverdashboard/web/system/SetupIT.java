@@ -27,6 +27,8 @@ final class SetupIT {
       "find /etc/postgresql /etc/sudoers.d /etc/failover-host /usr/local/bin ~postgres/.ssh ~postgres/.pgpass* -type f -printf '%p %C@\\n' 2>&1 | sort";
   private static final String STREAMING_SQL =
       "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum'";
+  private static final String KEEPALIVES_SQL =
+      "SELECT string_agg(reset_val, ' ' ORDER BY name) FROM pg_settings WHERE name ~ '^tcp_keepalives_i';";
   private static final String HBA_FILE = "/etc/postgresql/*/main/pg_hba.conf";
   private static final String REMAINS_COMMAND =
       "find /etc/sudoers.d /etc/failover-host /usr/local/bin ~postgres/.ssh/authorized_keys ~postgres/.rejoin-* ! -type d 2>/dev/null | grep -E 'failover|postgres' || true;"
@@ -95,6 +97,7 @@ final class SetupIT {
   }
 
   private void continuesAfterAPrintedScript(String setupCommand) throws IOException {
+    hosts.psql(3, "ALTER SYSTEM SET tcp_keepalives_idle = 60;");
     runCli(0, setupCommand + " --print " + directory.resolve("scripts"));
     assertThat(hosts.asRoot(1, "bash " + directory.resolve("scripts/billing-1.sh")))
         .contains("create failover_rewind");
@@ -110,6 +113,10 @@ final class SetupIT {
     assertThat(hosts.psql(2, "SHOW primary_conninfo;"))
         .contains("passfile")
         .doesNotContain("copied");
+    assertThat(hosts.psql(2, KEEPALIVES_SQL).strip()).isEqualTo("10 5");
+    assertThat(hosts.psql(3, KEEPALIVES_SQL).strip())
+        .as("the user's value stays")
+        .isEqualTo("60 5");
     assertThat(hosts.asRoot(1, "stat -c '%U:%G %a' " + HBA_FILE)).isEqualTo("root:postgres 640\n");
     assertThat(output).contains(runCli(0, "haproxy").strip(), "--client-address");
     Path haproxyConfig =
@@ -226,6 +233,7 @@ final class SetupIT {
             "Create the region dc4", "server billing-4", "load-balancer-incomplete on billing-4");
     hosts.awaitRow(4, "SELECT count(*) FROM invoice", "500000");
     hosts.awaitRow(4, "SHOW work_mem", "9MB");
+    hosts.awaitRow(4, KEEPALIVES_SQL, "10 5");
     hosts.awaitOutput("./failover readiness billing", "", "No differences.");
   }
 

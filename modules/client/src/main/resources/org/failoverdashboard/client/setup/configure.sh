@@ -63,6 +63,11 @@ SQL
 }
 
 configure_server() {
+  local name
+  for name in "${!keepalives[@]}"; do
+    [ "$(configured "$name")" != 0 ] ||
+      alter_system "$name" "${keepalives[$name]}" "Set $name = ${keepalives[$name]}, to end the sessions of lost clients"
+  done
   if [ "$(configured wal_log_hints) $(sql <<<'SHOW data_checksums')" = 'off off' ]; then
     alter_system wal_log_hints on 'Set wal_log_hints = on, for pg_rewind'
   fi

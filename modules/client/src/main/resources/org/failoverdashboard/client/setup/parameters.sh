@@ -1,6 +1,10 @@
 # shellcheck shell=bash disable=SC2154 # server.sh sets the lower-case variables
 # Reads the primary's settings, and copies those that a new standby can start with.
 
+# In seconds. By default, a server keeps a session that its client closed during a partition for two hours, and pools that
+# reconnect use up max_connections.
+declare -A keepalives=([tcp_keepalives_idle]=10 [tcp_keepalives_interval]=5)
+
 memory_kilobytes() {
   { awk '$1 == "MemTotal:" { print $2 }' /proc/meminfo; awk '/^[0-9]/ { printf "%.0f\n", $1 / 1024 }' /sys/fs/cgroup/memory.max 2>/dev/null || true; } |
     sort -n | sed -n 1p
@@ -194,6 +198,9 @@ copy_parameters() {
   [[ ${parameters[ssl]-} != on || $(configured ssl) == on ]] || warn 'ssl is on for the primary, but off here. Install a certificate, and turn it on.'
   unset 'parameters[ssl]'
   parameters[wal_log_hints]=on
+  for name in "${!keepalives[@]}"; do
+    [ "${parameters[$name]:-0}" != 0 ] || parameters[$name]=${keepalives[$name]}
+  done
   [[ $(configured listen_addresses) != localhost && $(configured listen_addresses) != '*' ]] || parameters[listen_addresses]='*'
   write_parameters
 }

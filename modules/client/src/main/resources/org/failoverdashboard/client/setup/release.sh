@@ -202,7 +202,7 @@ list_files() {
 list_remains() {
   local file hba names auto=$data/postgresql.auto.conf directory
   hba=$(configured hba_file) directory=$(saved SAVE_DIRECTORY)
-  names=$(as_owner grep -soE '^(wal_log_hints|primary_conninfo|primary_slot_name|hot_standby_feedback|sync_replication_slots|synchronous_commit|default_transaction_read_only)' "$auto" | sort -u | xargs) || true
+  names=$(as_owner grep -soE '^(wal_log_hints|tcp_keepalives_idle|tcp_keepalives_interval|primary_conninfo|primary_slot_name|hot_standby_feedback|sync_replication_slots|synchronous_commit|default_transaction_read_only)' "$auto" | sort -u | xargs) || true
   [ -z "$names" ] || stays "The settings ${names// /, } ($auto)"
   ! has_block "$hba" 'rules of the primary' || stays "The rules that were copied from the primary ($hba)"
   ! has_block "$config" settings || stays "The settings that were copied from the primary ($config)"
