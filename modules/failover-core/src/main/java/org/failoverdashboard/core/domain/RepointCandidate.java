@@ -137,6 +137,20 @@ public record RepointCandidate(
     return standby.node();
   }
 
+  public int primaryTimeline() {
+    return timeline(primary);
+  }
+
+  public boolean isOnPrimaryTimeline() {
+    return replayedTimeline() == primaryTimeline();
+  }
+
+  /** Says why the timeline does not prove that this standby can follow. */
+  public String describeForeignWal() {
+    return "it may have WAL that the former primary wrote on timeline %d, which %s has continued"
+        .formatted(primaryTimeline(), primary.node().name());
+  }
+
   /** The system identifier that all copies of the primary's database share. */
   public String database() {
     return stateOf(primary).systemIdentifier();
@@ -218,6 +232,9 @@ public record RepointCandidate(
     if (standbyTimeline > timeline(primary)) {
       return Optional.of(
           "it is on timeline %d, which %s never was on".formatted(standbyTimeline, primaryName));
+    }
+    if (standbyState().hasDiverged() && isOnPrimaryTimeline()) {
+      return Optional.of("it has replayed WAL that %s lacks".formatted(primaryName));
     }
     if (ambiguousTimelines.contains(standbyTimeline)) {
       return Optional.of("two servers were promoted to its timeline %d".formatted(standbyTimeline));

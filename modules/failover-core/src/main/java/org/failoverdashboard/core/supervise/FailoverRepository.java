@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.domain.RepointCandidate;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLog;
 import org.failoverdashboard.core.plan.FailoverLogException;
@@ -123,6 +124,27 @@ public interface FailoverRepository extends FailoverLog {
    */
   boolean missedReplacement(ClusterId cluster, NodeId replacedNode, NodeId standby)
       throws FailoverLogException;
+
+  /** Returns the former primaries that were replaced while they were on this timeline. */
+  Set<NodeId> primariesReplacedOn(ClusterId cluster, int timeline) throws FailoverLogException;
+
+  /**
+   * Returns whether the standby may hold WAL that a former primary wrote on the current timeline. A
+   * server that crashes during its promotion can start as a primary on the old timeline. Only a
+   * comparison of the WAL then shows whether a standby that missed the failover can follow.
+   */
+  default boolean mayHoldForeignWal(RepointCandidate standby) throws FailoverLogException {
+    if (!standby.isOnPrimaryTimeline()) {
+      return false;
+    }
+    ClusterId cluster = standby.cluster().cluster().id();
+    for (NodeId formerPrimary : primariesReplacedOn(cluster, standby.primaryTimeline())) {
+      if (missedReplacement(cluster, formerPrimary, standby.node().id())) {
+        return true;
+      }
+    }
+    return false;
+  }
 
   /** Returns the timeline IDs that two promotions used for different histories. */
   Set<Integer> ambiguousTimelines(ClusterId cluster) throws FailoverLogException;

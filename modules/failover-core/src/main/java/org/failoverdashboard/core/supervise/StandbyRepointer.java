@@ -319,10 +319,14 @@ final class StandbyRepointer {
     Set<Integer> ambiguousTimelines = supervisorContext.records().ambiguousTimelines(cluster.id());
     boolean safeToRebuild =
         candidate.isSafeToRebuild(supervisorContext.records().losslessTimelines(cluster.id()));
-    if (candidate.hasDiverged(ambiguousTimelines) && safeToRebuild) {
-      return; // The standby must be rebuilt on its host: see Rejoiner.
+    boolean mayHoldForeignWal = supervisorContext.records().mayHoldForeignWal(candidate);
+    if ((mayHoldForeignWal || candidate.hasDiverged(ambiguousTimelines)) && safeToRebuild) {
+      return; // The standby must be rebuilt on its host: see RejoinCoordinator.
     }
-    Optional<String> obstacle = candidate.obstacle(ambiguousTimelines);
+    Optional<String> obstacle =
+        mayHoldForeignWal
+            ? Optional.of(candidate.describeForeignWal())
+            : candidate.obstacle(ambiguousTimelines);
     Optional<Node> upstreamStandby = candidate.upstreamStandby();
     if (obstacle.isPresent() && upstreamStandby.isPresent()) {
       return; // It receives all WAL from its current upstream.

@@ -7,8 +7,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.ConnectionString;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.TimelineProof;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -252,6 +255,20 @@ class RepointCandidateTest {
   @Test
   void firstTimelineNeedsNoHistoryFile() {
     assertThat(firstCandidate(withLostUpstream()).obstacle(Set.of())).isEmpty();
+  }
+
+  @Test
+  void standbyThatDivergedOnThePrimarysTimelineIsNotRepointed() {
+    TestCluster cluster = TestCluster.healthy().replaysLocalWal("gamma", 1500, 1);
+    ClusterObservations observations =
+        cluster
+            .observations()
+            .withTimelineProof(
+                cluster.node("gamma").id(),
+                new TimelineProof(TimelineProof.Status.DIVERGED, 1, Lsn.ZERO));
+
+    assertThat(RepointCandidate.disconnected(observations).getFirst().obstacle(Set.of()))
+        .contains("it has replayed WAL that alpha lacks");
   }
 
   static Stream<Arguments> historyCases() {

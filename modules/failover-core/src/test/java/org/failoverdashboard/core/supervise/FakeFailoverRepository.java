@@ -49,10 +49,11 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   public final Set<ClusterId> suspectedClusters = new HashSet<>();
   final Set<Integer> ambiguousTimelines = new HashSet<>();
   public final Set<Integer> losslessTimelines = new HashSet<>();
+  public final Map<Integer, Set<NodeId>> replacedPrimaries = new HashMap<>();
   final Set<Long> rolledBackTerms = new HashSet<>();
 
   /** Who was away, and still follows the one that was replaced then. */
-  final Set<NodeId> missedReplacementNodes = new HashSet<>();
+  public final Set<NodeId> missedReplacementNodes = new HashSet<>();
 
   /** Of whom it was asked. */
   final List<NodeId> queriedNodes = new ArrayList<>();
@@ -205,6 +206,13 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
     requireAvailable("missed replacement");
     queriedNodes.add(standby);
     return missedReplacementNodes.contains(standby);
+  }
+
+  @Override
+  public Set<NodeId> primariesReplacedOn(ClusterId cluster, int timeline)
+      throws FailoverLogException {
+    requireAvailable("replaced primaries");
+    return replacedPrimaries.getOrDefault(timeline, Set.of());
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.plan.ParallelExecutor;
 import org.failoverdashboard.core.plan.StepTimeouts;
@@ -102,6 +103,25 @@ class StandbyRepointerTest {
 
     assertThat(fixture.servers.log).isEmpty();
     assertThat(fixture.events).isEmpty();
+  }
+
+  @Test
+  void doesNotRepointAStandbyThatMissedAFailoverWithoutANewTimeline() {
+    fixture.testCluster =
+        TestCluster.healthy()
+            .withPrimary("beta")
+            .writes("beta", 2000, 1)
+            .refuses("alpha")
+            .receivesNothing("gamma", 1500);
+    fixture.servers.upstreams.put("gamma", "");
+    fixture.repository.replacedPrimaries.put(1, Set.of(fixture.testCluster.node("alpha").id()));
+    fixture.repository.missedReplacementNodes.add(fixture.testCluster.node("gamma").id());
+
+    reconcileAfterDelay();
+
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.eventTypes()).containsExactly("node.rejoin_needed");
+    assertThat(fixture.events.getFirst().reason()).contains("former primary wrote on timeline 1");
   }
 
   /** It was away, or passed over, and had more than the one that was promoted. */

@@ -46,7 +46,7 @@ class PastForkIT extends DedicatedLab {
     LabNode absent = lab.standbys().getFirst();
     lab.execute(first, "select pg_switch_wal()");
     absent.server().stop(StopMode.FAST);
-    awaitProtectionWithout(absent);
+    awaitProtectionWithout(lab, absent);
     first.server().killHost();
     LabNode second = lab.awaitFailoverFrom(first);
     writeAbandonedWal(first);
@@ -70,7 +70,7 @@ class PastForkIT extends DedicatedLab {
         () ->
             lab.emittedEvents("node.rejoin_needed").stream()
                 .anyMatch(it -> it.reason().startsWith(absent.name() + " must be rebuilt")));
-    awaitProtectionWithout(absent);
+    awaitProtectionWithout(lab, absent);
     lab.awaitWrite();
     second.server().killHost();
     LabNode third = lab.awaitFailoverFrom(second);
@@ -78,7 +78,7 @@ class PastForkIT extends DedicatedLab {
     assertThat(lab.writer.lostRows(third)).isEmpty();
   }
 
-  private void awaitProtectionWithout(LabNode node) {
+  static void awaitProtectionWithout(FaultLab lab, LabNode node) {
     String sql =
         "select (quorum_settled and quorum_primary = primary_node and cardinality(quorum_standbys) = ?::int and not ? = any(quorum_standbys))::text from cluster";
     long count = lab.runningStandbys().stream().filter(it -> !it.equals(node)).count();

@@ -323,11 +323,9 @@ public final class RejoinCoordinator {
   private void reconcile(RepointCandidate standby, RejoinQueue queue) throws FailoverLogException {
     Cluster cluster = standby.cluster().cluster();
     Node node = standby.node();
-    if (!standby.hasDiverged(Set.of()) || !mayModify(standby.cluster(), standby.standby())) {
-      return;
-    }
-    Set<Integer> ambiguousTimelines = failoverRepository.ambiguousTimelines(cluster.id());
-    if (!standby.hasDiverged(ambiguousTimelines)) {
+    Optional<String> reason =
+        mayModify(standby.cluster(), standby.standby()) ? rejoinReason(standby) : Optional.empty();
+    if (reason.isEmpty()) {
       return;
     }
     if (!standby.isSafeToRebuild(failoverRepository.losslessTimelines(cluster.id()))) {
@@ -336,8 +334,25 @@ public final class RejoinCoordinator {
       scheduleFor(node);
       return;
     }
-    String reason = standby.obstacle(ambiguousTimelines).map(": "::concat).orElse("");
-    rejoinStandby(standby.cluster(), standby.standby(), reason, queue);
+    rejoinStandby(standby.cluster(), standby.standby(), ": " + reason.get(), queue);
+  }
+
+  private Optional<String> rejoinReason(RepointCandidate standby) throws FailoverLogException {
+    if (standby.hasDiverged(Set.of())) {
+      Set<Integer> ambiguousTimelines =
+          failoverRepository.ambiguousTimelines(standby.cluster().cluster().id());
+      return standby
+          .obstacle(ambiguousTimelines)
+          .filter(_ -> standby.hasDiverged(ambiguousTimelines));
+    }
+    // A standby that the last attempt has started looks the same until it streams.
+    RejoinSchedule schedule = schedules.get(standby.node().id());
+    boolean recovering =
+        schedule != null
+            && schedule.isRecovering(standby.standby(), standby.primary(), time.nanoTime());
+    return !recovering && failoverRepository.mayHoldForeignWal(standby)
+        ? Optional.of(standby.describeForeignWal())
+        : Optional.empty();
   }
 
   /** No probe shows the divergence of a standby that a failed rewind has left stopped. */

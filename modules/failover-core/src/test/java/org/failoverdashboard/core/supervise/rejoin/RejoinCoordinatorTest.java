@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -643,6 +644,20 @@ class RejoinCoordinatorTest {
     fixture.testCluster = failedOver().streams("gamma", 1100, 2, "beta");
     rejoinCoordinator.reconcile();
     assertThat(snapshotFactory.rejoining()).isEmpty();
+  }
+
+  @Test
+  void rejoinsOnlyTheStandbyThatMissedAFailoverWithoutANewTimeline() throws FailoverLogException {
+    fixture.testCluster = failedOver().writes("beta", 2000, 1).receivesNothing("gamma", 1500);
+    fixture.repository.replacedPrimaries.put(1, Set.of(fixture.testCluster.node("alpha").id()));
+    fixture.repository.losslessTimelines.add(1);
+    reconcileAfterDelay();
+    assertThat(startedRejoins).isEmpty();
+
+    fixture.repository.missedReplacementNodes.add(fixture.testCluster.node("gamma").id());
+    reconcileAfterDelay();
+
+    assertThat(startedRejoins).containsExactly("gamma follows beta");
   }
 
   @Test

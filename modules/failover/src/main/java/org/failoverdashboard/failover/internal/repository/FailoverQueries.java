@@ -89,6 +89,9 @@ final class FailoverQueries {
       where cluster_id = ? and step = 'PROMOTE' and node_id <> new_primary
       """;
 
+  private static final String REPLACED_ON_TIMELINE_SQL =
+      "select old_primary from failover where cluster_id = ? and old_timeline = ? and state = 'COMPLETED'";
+
   private static final String LOSSLESS_TIMELINES_SQL =
       """
       select old_timeline from failover
@@ -197,6 +200,15 @@ final class FailoverQueries {
   Set<Integer> ambiguousTimelines(ClusterId cluster) throws FailoverLogException {
     return Set.copyOf(
         statements.read(AMBIGUOUS_TIMELINES_SQL, row -> row.getInt(1), cluster.value()));
+  }
+
+  Set<NodeId> primariesReplacedOn(ClusterId cluster, int timeline) throws FailoverLogException {
+    return Set.copyOf(
+        statements.read(
+            REPLACED_ON_TIMELINE_SQL,
+            row -> new NodeId(row.getObject(1, UUID.class)),
+            cluster.value(),
+            timeline));
   }
 
   Set<Integer> losslessTimelines(ClusterId cluster) throws FailoverLogException {

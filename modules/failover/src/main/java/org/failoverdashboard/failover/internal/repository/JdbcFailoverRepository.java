@@ -420,6 +420,12 @@ public final class JdbcFailoverRepository
   }
 
   @Override
+  public Set<NodeId> primariesReplacedOn(ClusterId cluster, int timeline)
+      throws FailoverLogException {
+    return queries.primariesReplacedOn(cluster, timeline);
+  }
+
+  @Override
   public Set<Integer> ambiguousTimelines(ClusterId cluster) throws FailoverLogException {
     return queries.ambiguousTimelines(cluster);
   }

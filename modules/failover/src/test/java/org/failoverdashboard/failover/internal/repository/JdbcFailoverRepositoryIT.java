@@ -311,6 +311,18 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   }
 
   @Test
+  void listsThePrimariesThatWereReplacedOnATimeline() throws FailoverLogException {
+    FailoverClaim claim = claim(first);
+    int timeline = claim.electorate().timeline();
+    repository(first).publish(claim, candidate, false);
+    repository(first).completed(claim);
+
+    assertThat(repository(second).primariesReplacedOn(cluster().id(), timeline))
+        .containsExactly(claim.electorate().oldPrimary());
+    assertThat(repository(second).primariesReplacedOn(cluster().id(), timeline + 1)).isEmpty();
+  }
+
+  @Test
   void dryRunStoresNothing() throws FailoverLogException {
     repository(first).dryRun(first.token());
 

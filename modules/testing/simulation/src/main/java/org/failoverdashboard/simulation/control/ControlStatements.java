@@ -273,6 +273,14 @@ public record ControlStatements(Books books, boolean tokensChecked, boolean term
         .collect(Collectors.toSet());
   }
 
+  public Set<NodeId> primariesReplacedOn(ControlTables tables, ClusterId cluster, int timeline) {
+    return tables
+        .failoversOf(cluster)
+        .filter(row -> row.isCompleted() && row.preFailoverTopology.timeline() == timeline)
+        .map(row -> row.preFailoverTopology.oldPrimary())
+        .collect(Collectors.toSet());
+  }
+
   public boolean undone(ControlTables tables, ClusterId cluster, long term) {
     return tables.failoversOf(cluster).anyMatch(row -> row.term == term && row.isAbandoned());
   }

@@ -282,6 +282,12 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   }
 
   @Override
+  public Set<NodeId> primariesReplacedOn(ClusterId cluster, int timeline)
+      throws FailoverLogException {
+    return read(tables -> sql.primariesReplacedOn(tables, cluster, timeline));
+  }
+
+  @Override
   public Set<Integer> ambiguousTimelines(ClusterId cluster) throws FailoverLogException {
     return read(tables -> sql.ambiguousTimelines(tables, cluster));
   }
