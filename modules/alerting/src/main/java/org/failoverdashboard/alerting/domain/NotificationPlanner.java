@@ -267,8 +267,9 @@ public record NotificationPlanner(
   }
 
   /**
-   * Whether the end of this alert would say that writes work, although they have failed since.
-   * PagerDuty shows no text for an end.
+   * Whether the end of this alert would say that writes work, although they have failed since. An
+   * outage can be between two alerts, so one that awaits proof of recovery counts too. PagerDuty
+   * shows no text for an end.
    */
   private boolean precedesOutage(Alert ended, NotificationChannel channel) {
     return channel.type() != ChannelType.PAGERDUTY
@@ -276,8 +277,8 @@ public record NotificationPlanner(
             .filter(it -> !it.writes().isInterrupted())
             .anyMatch(cluster ->
                 alerts.stream()
-                    .anyMatch(it ->
-                        it.isCurrent() && it.clustersWithoutWrites().contains(cluster.name())));
+                    .anyMatch(
+                        it -> it.isOpen() && it.clustersWithoutWrites().contains(cluster.name())));
   }
 
   /** Whether the channel was notified of an outage that has ended, although its alerts have not. */
@@ -374,7 +375,7 @@ public record NotificationPlanner(
         && alert.acknowledged() == null
         && (alert.isOpen()
             ? alert.outcome() == null || !alert.outcome().recovered()
-            : wasMissed(alert, channel))
+            : wasMissed(alert, channel) && !precedesOutage(alert, channel))
         && routedScopes(alert, channel).anyMatch(it -> !isSilenced(it))
         // A failing channel is not notified of its own failure.
         && !alert.subject().equals("channel " + channel.name());

@@ -19,6 +19,7 @@ import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.api.AffectedCluster.LossState;
 import org.failoverdashboard.alerting.api.AffectedCluster.WriteState;
 import org.failoverdashboard.alerting.api.Alert;
+import org.failoverdashboard.alerting.api.AlertOutcome;
 import org.failoverdashboard.alerting.api.AlertRoute;
 import org.failoverdashboard.alerting.api.AlertScope;
 import org.failoverdashboard.alerting.api.AlertSilence;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One channel over time: what it takes is remembered as the store does. */
 class NotificationPlannerTest {
@@ -83,6 +85,27 @@ class NotificationPlannerTest {
     assertThat(deliverBetween(60, 99)).containsExactly("BEGUN orders");
     resolve(outage, 100);
     assertThat(deliverAt(100)).containsExactly("OVER orders", "OVER orders");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void holdsAnEndedAlertWhileAnOutageAwaitsProofOfRecovery(boolean delivered) {
+    Alert lag = LAG_ALERT.withClusters(ordersWith(WriteState.WORKING));
+    alerts.add(lag);
+    if (delivered) {
+      deliverAt(5);
+    }
+    resolve(lag, 60);
+    alerts.add(
+        alert("orders", "primary-lost", CRITICAL, 60)
+            .withClusters(ordersWith(WriteState.DOWN))
+            .withOutcome(new AlertOutcome(false, "The cluster has not recovered")));
+
+    deliverBetween(60, 99);
+
+    assertThat(findAlert(lag).told())
+        .hasSize(delivered ? 1 : 0)
+        .noneMatch(Alert.DeliveryRecord::over);
   }
 
   private static List<AffectedCluster> ordersWith(WriteState writes) {
