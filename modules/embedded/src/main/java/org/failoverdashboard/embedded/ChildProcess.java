@@ -39,7 +39,7 @@ public final class ChildProcess {
    * Starts the command.
    *
    * @param directory where it runs; a dropped user must be able to enter it
-   * @param logFile is appended to
+   * @param logFile is appended to, and rotated
    */
   public static ChildProcess start(
       ProcessUser user,
@@ -55,7 +55,9 @@ public final class ChildProcess {
             .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile.toFile()));
     builder.environment().putAll(environment);
     long logStartOffset = Files.exists(logFile) ? Files.size(logFile) : 0;
-    return new ChildProcess(ChildProcessLauncher.start(user, builder), logFile, logStartOffset);
+    Process process = ChildProcessLauncher.start(user, builder);
+    LogRotation.start(process, logFile);
+    return new ChildProcess(process, logFile, logStartOffset);
   }
 
   public long pid() {

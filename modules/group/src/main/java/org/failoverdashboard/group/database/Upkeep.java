@@ -1,9 +1,6 @@
 package org.failoverdashboard.group.database;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -18,13 +15,9 @@ import org.failoverdashboard.group.domain.GroupState;
 import org.failoverdashboard.group.domain.GroupView;
 import org.failoverdashboard.group.domain.MemberState;
 
-/**
- * The slow, periodic care for a member's PostgreSQL: its programs, its log and its use of the disk.
- */
+/** The slow, periodic care for a member's PostgreSQL: its programs and its use of the disk. */
 public final class Upkeep {
   static final long USUAL_WAL_MEGABYTES = 256;
-
-  private static final long MAX_LOG_BYTES = 10 << 20;
 
   private static final String FACTS_SQL =
       "select current_setting('server_version'), ("
@@ -74,7 +67,6 @@ public final class Upkeep {
         }
       }
     }
-    rotateLog();
   }
 
   public Optional<String> problem() {
@@ -112,14 +104,5 @@ public final class Upkeep {
               .formatted(name, Math.ceilDiv(required, 100) * 100));
     }
     return List.copyOf(found);
-  }
-
-  /** PostgreSQL keeps the file open, so it is truncated instead of renamed. */
-  private void rotateLog() throws IOException {
-    Path log = settings.log();
-    if (log.toFile().length() > MAX_LOG_BYTES) {
-      Files.copy(log, Path.of(log + ".1"), StandardCopyOption.REPLACE_EXISTING);
-      Files.write(log, new byte[0]);
-    }
   }
 }
