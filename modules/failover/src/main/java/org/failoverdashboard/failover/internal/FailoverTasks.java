@@ -29,6 +29,7 @@ import org.failoverdashboard.failover.internal.operations.DrillSwitchback;
 import org.failoverdashboard.failover.internal.readiness.OwnershipStore;
 import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
 import org.failoverdashboard.failover.internal.readiness.SafeguardStore;
+import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository;
 import org.failoverdashboard.failover.internal.servers.FenceMonitor;
 import org.failoverdashboard.failover.internal.servers.LogicalSlotReconciler;
 import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
@@ -61,8 +62,12 @@ record FailoverTasks(
 
   @Produces
   List<PeriodicTask> upkeep(
-      ReplicationSlotReconciler slots, LostTransactionStore lostTransactions) {
+      ReplicationSlotReconciler slots,
+      LostTransactionStore lostTransactions,
+      JdbcFailoverRepository failovers) {
     return List.of(
+        withControlDatabase(
+            task("untrack-failovers", Duration.ofMinutes(10), failovers::untrackFinished)),
         withControlDatabase(task("maintain-slots", Duration.ofSeconds(30), slots::reconcile)),
         withControlDatabase(task("maintain-new-slots", Duration.ofSeconds(2), slots::reconcileNew)),
         withControlDatabase(

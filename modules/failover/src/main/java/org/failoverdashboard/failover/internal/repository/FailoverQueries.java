@@ -37,8 +37,29 @@ final class FailoverQueries {
   private static final String SINCE_LAST_FAILOVER_SQL =
       """
       select cluster_id, (extract(epoch from clock_timestamp() - max(ended_at)) * 1000)::bigint
-      from failover where state = 'COMPLETED' and target is null
+      from failover where tracked and state = 'COMPLETED' and target is null
         and ended_at <= clock_timestamp() group by cluster_id
+      """;
+
+  /**
+   * The former primaries and skipped candidates that have not rejoined, and were not replaced
+   * again. The offsets keep the planner from scanning whole tables for a join.
+   */
+  private static final String LEFTOVER_SQL =
+      """
+      select failover.id, incident_id, cluster_id, node_id, passed_over,
+             awaits_standby and not passed_over as awaits_standby
+      from failover, lateral (
+        select old_primary, false where failover.rejoined_at is null
+        union all
+        select node_id, true from failover_step
+        where failover_id = failover.id and step = 'PROMOTE' and node_id <> new_primary
+          and failover_step.rejoined_at is null
+        offset 0) node (node_id, passed_over)
+      where tracked and state = 'COMPLETED' and not exists (
+        select from failover later
+        where later.cluster_id = failover.cluster_id and later.term > failover.term
+          and later.state = 'COMPLETED' and later.old_primary = node_id offset 0)
       """;
 
   /**
@@ -47,22 +68,7 @@ final class FailoverQueries {
    */
   private static final String REJOIN_CANDIDATES_SQL =
       """
-      with replaced as (
-        select distinct on (cluster_id, old_primary) *
-        from failover where state = 'COMPLETED'
-        order by cluster_id, old_primary, term desc),
-      leftover as (
-        select id, incident_id, cluster_id, old_primary as node_id, false as passed_over,
-               awaits_standby
-        from replaced where rejoined_at is null
-        union all
-        select failover.id, incident_id, cluster_id, node_id, true, false
-        from failover join failover_step on failover_id = failover.id
-        where state = 'COMPLETED' and step = 'PROMOTE' and node_id <> new_primary
-          and failover_step.rejoined_at is null
-          and not exists (select from replaced
-                          where replaced.cluster_id = failover.cluster_id
-                            and replaced.term > failover.term and old_primary = node_id)),
+      with leftover as (%s),
       fenced as (
         select distinct cluster_id, node_id from stray_fence
         where rejoined_at is null and (cluster_id, node_id) not in (
@@ -80,7 +86,20 @@ final class FailoverQueries {
       from stranded join cluster on cluster.id = cluster_id
       where primary_node is not null and not exists (select from failover running
                         where running.cluster_id = cluster.id and running.state = 'RUNNING')
-      """;
+      """
+          .formatted(LEFTOVER_SQL);
+
+  /** The latest automatic failover of a cluster stays tracked for the cool-down. */
+  private static final String UNTRACK_SQL =
+      """
+      update failover set tracked = false
+      where tracked and state <> 'RUNNING' and id not in (select id from (%s) leftover)
+        and (state = 'ABANDONED' or target is not null or exists (
+          select from failover later
+          where later.cluster_id = failover.cluster_id and later.term > failover.term
+            and later.state = 'COMPLETED' and later.target is null offset 0))
+      """
+          .formatted(LEFTOVER_SQL);
 
   private static final String AMBIGUOUS_TIMELINES_SQL =
       """
@@ -235,6 +254,10 @@ final class FailoverQueries {
                 row.getBoolean(7),
                 row.getBoolean(9),
                 row.getBoolean(10)));
+  }
+
+  void untrackFinished() throws FailoverLogException {
+    updateAnyRows(UNTRACK_SQL);
   }
 
   boolean markRejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException {

@@ -419,6 +419,11 @@ public final class JdbcFailoverRepository
         LeftoverCascadeQuery.INSTANCE, cluster.value(), replacedNode.value(), standby.value());
   }
 
+  /** Excludes the failovers that affect nothing any more from the queries that run every second. */
+  public void untrackFinished() throws FailoverLogException {
+    queries.untrackFinished();
+  }
+
   @Override
   public Set<NodeId> primariesReplacedOn(ClusterId cluster, int timeline)
       throws FailoverLogException {
