@@ -39,7 +39,8 @@ public final class JdbcVoteStore implements Voters {
       """
       with ballot as (
         select * from unnest(?::text[]::uuid[], ?::text[]::uuid[], ?::text[])
-          with ordinality given (cluster_id, about, diagnosis, place)),
+          with ordinality given (cluster_id, about, diagnosis, place)
+        where %s is not null),
       cast_now as (
         insert into vote (cluster_id, observer, about, diagnosis)
         select distinct on (cluster_id, about) cluster_id, ?, about, diagnosis
@@ -51,7 +52,8 @@ public final class JdbcVoteStore implements Voters {
       union all
       select place, observer, vote.diagnosis from ballot join vote using (cluster_id, about)
       where observer <> ? and cast_at > clock_timestamp() - ? * interval '1 ms'
-      """;
+      """
+          .formatted(StatementBatcher.LIMIT_LOCK_WAIT_SQL);
 
   private static final String SUSPECTED_CLUSTERS_SQL =
       """

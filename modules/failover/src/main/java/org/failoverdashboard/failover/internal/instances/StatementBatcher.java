@@ -7,9 +7,9 @@ import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -39,6 +39,15 @@ public final class StatementBatcher {
   /** The driver splits a batch of 256 statements into several transactions. */
   static final int MAX_ROWS = 200;
 
+  /**
+   * A statement that can wait for a row lock evaluates this first, so that one locked row does not
+   * hold up its batch. The batcher repeats it after the timeout. The setting is local, because a
+   * pooler may share the session.
+   */
+  public static final String LIMIT_LOCK_WAIT_SQL = "set_config('lock_timeout', '150ms', true)";
+
+  private static final String LOCK_NOT_AVAILABLE = "55P03";
+
   /** One kind of statement. Requests for equal ones are combined. */
   public interface Statement<R> {
     /** Runs in one transaction, and returns one result for each row of parameters. */
@@ -54,12 +63,25 @@ public final class StatementBatcher {
     }
   }
 
+  /**
+   * @param batchKey only requests with equal keys share a batch
+   */
   private record Request(
-      Statement<?> statement, List<@Nullable Object[]> rows, CompletableFuture<List<?>> results) {}
+      Statement<?> statement,
+      List<@Nullable Object[]> rows,
+      CompletableFuture<List<?>> results,
+      Object batchKey) {
+    Request withBatchKey(Object key) {
+      return new Request(statement, rows, results, key);
+    }
+  }
+
+  /** Requests that waited for a lock share batches again, because one lock may block them all. */
+  private record Locked(Statement<?> statement) {}
 
   private final DataSource pool;
   private final ThreadFactory threads;
-  private final Set<Request> queue = new LinkedHashSet<>();
+  private final SequencedMap<CompletableFuture<?>, Request> queue = new LinkedHashMap<>();
   private int workers;
   private int runningBatches;
 
@@ -78,7 +100,7 @@ public final class StatementBatcher {
   @SuppressWarnings("unchecked") // An equal statement produced the results.
   public <R> List<R> executeAll(
       Statement<R> statement, List<@Nullable Object[]> rows, Duration timeout) throws SQLException {
-    Request request = new Request(statement, rows, new CompletableFuture<>());
+    Request request = new Request(statement, rows, new CompletableFuture<>(), statement);
     try {
       enqueue(request);
       return (List<R>) request.results().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -99,7 +121,11 @@ public final class StatementBatcher {
   }
 
   private synchronized void enqueue(Request request) {
-    queue.add(request);
+    queue.putLast(request.results(), request);
+    startWorkerFor(request);
+  }
+
+  private void startWorkerFor(Request request) {
     if (workers < CONNECTIONS && mayStart(request)) {
       threads.newThread(this::work).start();
       workers++;
@@ -107,7 +133,8 @@ public final class StatementBatcher {
   }
 
   private synchronized void withdraw(Request request) {
-    queue.remove(request);
+    request.results().cancel(false);
+    queue.remove(request.results());
   }
 
   private boolean mayStart(Request request) {
@@ -139,16 +166,16 @@ public final class StatementBatcher {
   private synchronized List<Request> startBatch() {
     List<Request> batch = new ArrayList<>();
     int rows = 0;
-    for (Request request : queue) {
+    for (Request request : queue.values()) {
       if (batch.isEmpty()
           ? mayStart(request)
-          : request.statement().equals(batch.getFirst().statement())
+          : request.batchKey().equals(batch.getFirst().batchKey())
               && rows + request.rows().size() <= MAX_ROWS) {
         batch.add(request);
         rows += request.rows().size();
       }
     }
-    batch.forEach(queue::remove);
+    batch.forEach(request -> queue.remove(request.results()));
     runningBatches++;
     return batch;
   }
@@ -160,7 +187,7 @@ public final class StatementBatcher {
   /** A server that has no further connection still serves the open ones. */
   private synchronized void failQueueUnlessConnected(Exception failure) {
     if (runningBatches == 0) {
-      queue.forEach(request -> request.results().completeExceptionally(failure));
+      queue.keySet().forEach(results -> results.completeExceptionally(failure));
       queue.clear();
     }
   }
@@ -170,7 +197,7 @@ public final class StatementBatcher {
   }
 
   private synchronized boolean retireIfIdle() {
-    return retireIf(queue.stream().noneMatch(this::mayStart));
+    return retireIf(queue.values().stream().noneMatch(this::mayStart));
   }
 
   private boolean retireIf(boolean condition) {
@@ -180,8 +207,7 @@ public final class StatementBatcher {
     return condition;
   }
 
-  /** Halves a rejected batch, so that only the request at fault fails. */
-  private static void send(Connection connection, List<Request> batch) {
+  private void send(Connection connection, List<Request> batch) {
     if (batch.isEmpty()) {
       return;
     }
@@ -197,11 +223,34 @@ public final class StatementBatcher {
         from += request.rows().size();
       }
     } catch (SQLException | RuntimeException failure) {
-      if (batch.size() > 1 && failure instanceof SQLException error && !SqlErrors.isOutage(error)) {
-        send(connection, batch.subList(0, batch.size() / 2));
-        send(connection, batch.subList(batch.size() / 2, batch.size()));
+      if (failure instanceof SQLException error && isWorthRepeating(batch, error)) {
+        requeue(batch);
       } else {
         batch.forEach(request -> request.results().completeExceptionally(failure));
+      }
+    }
+  }
+
+  private static boolean isWorthRepeating(List<Request> batch, SQLException error) {
+    return batch.size() > 1
+        ? !SqlErrors.isOutage(error)
+        : LOCK_NOT_AVAILABLE.equals(error.getSQLState());
+  }
+
+  /**
+   * Splits a rejected batch into one part for each connection, until the request at fault is alone.
+   */
+  private synchronized void requeue(List<Request> batch) {
+    int partSize = Math.ceilDiv(batch.size(), CONNECTIONS - 1);
+    for (int from = 0; from < batch.size(); from += partSize) {
+      Object key = batch.size() == 1 ? new Locked(batch.getFirst().statement()) : new Object();
+      for (Request request : batch.subList(from, Math.min(from + partSize, batch.size()))) {
+        if (!request.results().isDone()) {
+          queue.putLast(request.results(), request.withBatchKey(key));
+        }
+      }
+      if (from > 0) {
+        startWorkerFor(batch.get(from));
       }
     }
   }

@@ -31,6 +31,12 @@ public final class LeaseGuardedStatements {
         for key share)
       """;
 
+  /** Replaces {@link #LEASE_HELD_CTE} in a batch. The lease is read before any row is changed. */
+  private static final String BATCHED_LEASE_HELD_CTE =
+      LEASE_HELD_CTE.replace(
+          "select token",
+          "select token, " + StatementBatcher.LIMIT_LOCK_WAIT_SQL + " as lock_wait");
+
   /** Of a failover that has begun already (PostgreSQL manual, appendix A). */
   private static final String UNIQUE_VIOLATION = "23505";
 
@@ -127,7 +133,8 @@ public final class LeaseGuardedStatements {
     @Override
     public List<Integer> execute(Connection connection, List<@Nullable Object[]> rows)
         throws SQLException {
-      return Arrays.stream(Sql.updateAll(connection, sql, rows)).boxed().toList();
+      String batchedSql = sql.replace(LEASE_HELD_CTE, BATCHED_LEASE_HELD_CTE);
+      return Arrays.stream(Sql.updateAll(connection, batchedSql, rows)).boxed().toList();
     }
   }
 

@@ -13,9 +13,15 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 final class OpenIncidentStore {
   private static final String INSERT_INCIDENT_SQL =
       """
-      insert into open_incident (cluster_id, incident_id, primary_name) values (?, ?, ?)
+      insert into open_incident (cluster_id, incident_id, primary_name)
+      select ?, ?, ? where %s is not null
       on conflict (cluster_id) do nothing
-      """;
+      """
+          .formatted(StatementBatcher.LIMIT_LOCK_WAIT_SQL);
+
+  private static final String DELETE_INCIDENT_SQL =
+      "delete from open_incident where incident_id = ? and %s is not null"
+          .formatted(StatementBatcher.LIMIT_LOCK_WAIT_SQL);
 
   /** Concurrent callers share one read. */
   private static final StatementBatcher.Statement<List<RecordedIncident>> READ_ALL =
@@ -43,7 +49,7 @@ final class OpenIncidentStore {
   }
 
   void recordEnded(UUID incident) throws FailoverLogException {
-    statements.updateWithoutLease("delete from open_incident where incident_id = ?", incident);
+    statements.updateWithoutLease(DELETE_INCIDENT_SQL, incident);
   }
 
   List<RecordedIncident> openIncidents() throws FailoverLogException {

@@ -8,20 +8,28 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.failover.internal.Batchers;
 import org.failoverdashboard.failover.internal.OneCluster;
+import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.SqlClient;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each test first occupies the connections for ordinary statements, so that requests queue up. */
 @Tag("core")
@@ -90,6 +98,52 @@ class StatementBatcherIT extends OneCluster {
     assertThat(number("select count(*) from item")).isEqualTo(2);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"vote", "leased update"})
+  void lockedRowHoldsUpOnlyItsOwnRequest(String kind) throws Exception {
+    control.execute(
+        "insert into cluster (id, name, policy) select gen_random_uuid(), 'c' || n, '{}' from generate_series(1, 40) n");
+    List<UUID> others =
+        Sql.list(
+            database,
+            "select id from cluster where id <> ?",
+            row -> row.getObject(1, UUID.class),
+            CLUSTER);
+    Function<UUID, Callable<Object>> request = kind.equals("vote") ? vote() : leasedUpdate();
+    try (Connection rowLock = database.getConnection()) {
+      rowLock.setAutoCommit(false);
+      Sql.execute(rowLock, "select from cluster where name = 'orders' for update");
+      Future<Object> blocked = submit(request.apply(CLUSTER));
+      List<Future<Object>> results = others.stream().map(request).map(this::submit).toList();
+
+      unlock();
+
+      for (Future<Object> result : results) {
+        assertThat(result.get()).isNotNull();
+      }
+      assertThat(blocked).isNotDone();
+      rowLock.rollback();
+      assertThat(blocked.get()).isNotNull();
+    }
+  }
+
+  private Function<UUID, Callable<Object>> vote() {
+    JdbcVoteStore votes = new JdbcVoteStore(database, batcher, "here");
+    Diagnosis diagnosis = new Diagnosis(Diagnosis.Kind.PRIMARY_DEAD, oldPrimary.id(), "refused");
+    return id -> () -> votes.castAndRead(new ClusterId(id), oldPrimary.id(), diagnosis);
+  }
+
+  private Function<UUID, Callable<Object>> leasedUpdate() throws SQLException {
+    control.execute(
+        "insert into lease (name, holder, token, expires_at) values ('%s', 'here', 1, 'infinity')"
+            .formatted(LeaderLease.NAME));
+    LeaseGuardedStatements statements = new LeaseGuardedStatements(database, batcher, "here");
+    String sql =
+        LeaseGuardedStatements.LEASE_HELD_CTE
+            + "update cluster set term = term + 1 where id = ? and exists (select from held)";
+    return id -> () -> statements.update(sql, 1, id);
+  }
+
   @Test
   void urgentStatementPassesBlockedOnes() throws SQLException {
     Future<Object> waiting = submit(new Insert("locked", false), 9);
@@ -112,14 +166,15 @@ class StatementBatcherIT extends OneCluster {
   }
 
   private Future<Object> submit(Insert statement, int value) {
-    FutureTask<Object> task =
-        new FutureTask<>(() ->
-            batcher
-                .executeAll(
-                    statement,
-                    Collections.singletonList(new Object[] {value}),
-                    Duration.ofMinutes(1))
-                .getFirst());
+    return submit(() ->
+        batcher
+            .executeAll(
+                statement, Collections.singletonList(new Object[] {value}), Duration.ofMinutes(1))
+            .getFirst());
+  }
+
+  private Future<Object> submit(Callable<Object> request) {
+    FutureTask<Object> task = new FutureTask<>(request);
     Thread caller = Thread.ofVirtual().start(task);
     while (caller.isAlive() && caller.getState() != Thread.State.TIMED_WAITING) {
       Thread.onSpinWait();
