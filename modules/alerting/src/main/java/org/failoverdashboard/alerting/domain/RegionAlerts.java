@@ -66,10 +66,11 @@ public final class RegionAlerts {
     Map<String, List<NodeView>> nodesByRegion =
         groupNodesByRegion(facts.clusters().stream().map(ClusterAlertFacts::view));
     boolean isolated = nodesByRegion.values().stream().allMatch(RegionAlerts::areUnresponsive);
+    Map<String, Long> failedNodes = countFailedNodes(facts);
     return nodesByRegion.entrySet().stream()
         .filter(region -> !isolated && !facts.closed().contains(region.getKey()))
         .filter(region ->
-            areUnresponsive(region.getValue()) && countFailedNodes(region.getKey(), facts) > 1)
+            areUnresponsive(region.getValue()) && failedNodes.getOrDefault(region.getKey(), 0L) > 1)
         .filter(region -> !facts.network().isReachedByPeer(region.getKey(), facts))
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
@@ -82,15 +83,15 @@ public final class RegionAlerts {
   }
 
   /** A node that was stopped on purpose is no evidence against its region. */
-  private static long countFailedNodes(String region, AlertFacts facts) {
+  private static Map<String, Long> countFailedNodes(AlertFacts facts) {
     return facts.clusters().stream()
         .flatMap(cluster ->
             cluster.view().nodes().stream()
                 .filter(node ->
-                    node.region().equals(region)
+                    node.unresponsive()
                         && node.state() != NodeState.MAINTENANCE
                         && !isRejoining(cluster, node, facts.at())))
-        .count();
+        .collect(Collectors.groupingBy(NodeView::region, Collectors.counting()));
   }
 
   private static boolean isRejoining(ClusterAlertFacts cluster, NodeView node, Instant now) {

@@ -58,20 +58,16 @@ record InventorySnapshot(
     return clusters.stream().filter(cluster -> cluster.id().equals(id)).findFirst();
   }
 
-  Optional<Cluster> cluster(String name) {
-    return clusters.stream().filter(cluster -> cluster.name().equals(name)).findFirst();
-  }
-
   /**
    * Returns the clusters whose latest change is missing from a newer read, as can happen after a
    * control database failover. The lost change may have forbidden an action. Patroni clusters count
    * only if they were paused.
    */
   List<Cluster> changesLostIn(InventorySnapshot reloaded) {
+    Map<ClusterId, Cluster> reloadedById = reloaded.clustersById();
     return clusters.stream()
         .filter(cached ->
-            reloaded
-                .cluster(cached.id())
+            Optional.ofNullable(reloadedById.get(cached.id()))
                 .filter(now -> now.version() < cached.version() && !now.paused())
                 .filter(now -> cached.paused() || mayBeMorePermissive(cached, now))
                 .isPresent())

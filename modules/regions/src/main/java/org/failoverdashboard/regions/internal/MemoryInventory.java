@@ -47,6 +47,7 @@ final class MemoryInventory implements Inventory {
   private @Nullable String loadedRevision;
 
   private volatile InventorySnapshot snapshot = InventorySnapshot.EMPTY;
+  private volatile ClusterIndex index = ClusterIndex.of(InventorySnapshot.EMPTY);
 
   /** The origin of the snapshot. It is LOCAL_COPY whenever a reader can see the copy. */
   private volatile Origin origin = Origin.NONE;
@@ -85,12 +86,24 @@ final class MemoryInventory implements Inventory {
 
   @Override
   public Optional<Cluster> cluster(ClusterId id) {
-    return snapshot.cluster(id);
+    return Optional.ofNullable(index().byId().get(id));
   }
 
   @Override
   public Optional<Cluster> cluster(String name) {
-    return snapshot.cluster(name);
+    return Optional.ofNullable(index().byName().get(name));
+  }
+
+  /** Built at the first lookup, because a lost region changes the snapshot hundreds of times. */
+  @SuppressWarnings("ReferenceEquality") // Comparing the contents would cost more than the search.
+  private ClusterIndex index() {
+    InventorySnapshot current = snapshot;
+    ClusterIndex cached = index;
+    if (cached.snapshot() != current) {
+      cached = ClusterIndex.of(current);
+      index = cached;
+    }
+    return cached;
   }
 
   @Override
