@@ -36,6 +36,9 @@ public final class RuleTable {
   /** The rule that restores the upstream of detached standbys. */
   public static final String LEFT_DETACHED_RULE = "left-cut";
 
+  /** The rule for a cluster in which no node accepts writes. */
+  public static final String NO_PRIMARY_RULE = "no-primary";
+
   /** The rule for a manual failover of a primary that is out of disk space or transaction IDs. */
   static final String REQUESTED_WITHOUT_SPACE_RULE = "ordered-without-room";
 
@@ -195,7 +198,7 @@ public final class RuleTable {
                       + " standby cluster")
               .withReason(facts -> facts.snapshot().diagnosis().evidence()),
           rule(
-              "no-primary",
+              NO_PRIMARY_RULE,
               "neither the published primary nor any other node accepts writes",
               facts -> facts.diagnosedWithoutFailover(Kind.NO_PRIMARY),
               DecisionOutcome.REFUSE,

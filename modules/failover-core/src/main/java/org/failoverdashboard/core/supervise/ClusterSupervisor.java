@@ -23,6 +23,7 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -161,8 +162,14 @@ public final class ClusterSupervisor {
     }
   }
 
-  /** Whether the cluster is healthy, or lacks only nodes that have not responded for a while. */
+  /**
+   * Whether the cluster is healthy, lacks only nodes that have not responded for a while, or has no
+   * node that accepts writes. In these states, no timeout leads to a failover.
+   */
   private boolean isSteady(ClusterObserved observed) {
+    if (observed.diagnosis().kind() == Diagnosis.Kind.NO_PRIMARY) {
+      return SuccessorDetector.otherWritableNodes(observed.observations()).isEmpty();
+    }
     if (observed.diagnosis().kind() != Diagnosis.Kind.DEGRADED) {
       return observed.diagnosis().kind() == Diagnosis.Kind.HEALTHY;
     }
@@ -339,7 +346,10 @@ public final class ClusterSupervisor {
       case WATCH -> {
         state.updateIncident(snapshot, decision);
         rewindConnections.reconcile(snapshot, snapshotFactory.rejoining());
-        if (!busy && !snapshot.circumstances().failoverRunning() && isSteady(observed)) {
+        if (!busy
+            && !snapshot.circumstances().failoverRunning()
+            && observed.diagnosis().kind().acceptsWrites()
+            && isSteady(observed)) {
           return awaitChange(observed);
         }
       }
@@ -367,6 +377,11 @@ public final class ClusterSupervisor {
       }
       case REFUSE -> {
         state.recordRefusal(snapshot, decision);
+        if (!busy
+            && decision.rule().equals(RuleTable.NO_PRIMARY_RULE)
+            && state.hasIncidentFor(HEALTHY_INTERVAL)) {
+          return awaitChange(observed);
+        }
         return awaitVetoExpiry(snapshot, decision);
       }
       case SWITCH_OVER ->

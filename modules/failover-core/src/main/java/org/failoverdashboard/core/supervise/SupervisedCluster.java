@@ -113,6 +113,10 @@ public final class SupervisedCluster {
     return incident == null ? null : incident.id();
   }
 
+  boolean hasIncidentFor(Duration duration) {
+    return incident != null && incident.lasts(duration);
+  }
+
   /** Updates the incident after a decision that takes no action. */
   void updateIncident(DecisionSnapshot snapshot, Decision decision) {
     switch (snapshot.diagnosis().kind()) {

@@ -237,6 +237,20 @@ class ClusterSupervisorTest {
   }
 
   @Test
+  void clusterWithoutAWritableNodeWaitsForAChangeOnceItsIncidentIsRecorded()
+      throws InterruptedException {
+    SupervisorFixture readOnly =
+        new SupervisorFixture(TestCluster.healthy().readOnly("alpha", 1000, 1));
+    ClusterSupervisor supervisor = readOnly.supervisor();
+    supervisor.evaluate();
+
+    readOnly.nanos += Duration.ofSeconds(1).toNanos();
+
+    assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.WHEN_OBSERVED);
+    assertThat(readOnly.events).extracting(it -> it.type()).contains("incident.blocked");
+  }
+
+  @Test
   void voteIsAwaitedWhenAnotherInstanceSuspectsThePrimary() throws FailoverLogException {
     SupervisorFixture healthyFixture = new SupervisorFixture(TestCluster.healthy());
     SnapshotFactory snapshotFactory = healthyFixture.snapshotFactory();

@@ -294,6 +294,7 @@ public final class ClusterMonitor {
     boolean primaryResponds = observations.primary().flatMap(NodeObservations::current).isPresent();
     Diagnosis diagnosis = ClusterDiagnoser.diagnose(observations, time.nanoTime());
     if (primaryResponds && buildView(observations, diagnosis, before).equals(before)) {
+      known = new Known(observations, before, time.nanoTime(), known.validUntilNanos());
       return;
     }
     publishObservations(observations);
@@ -333,7 +334,12 @@ public final class ClusterMonitor {
    */
   private static long validUntil(
       ClusterObservations observations, Diagnosis diagnosis, long nowNanos) {
-    if (!diagnosis.kind().acceptsWrites() || observations.successor() != null) {
+    boolean settled =
+        diagnosis.kind().acceptsWrites()
+            || (diagnosis.kind() == Diagnosis.Kind.NO_PRIMARY
+                && observations.primary().flatMap(NodeObservations::current).isPresent()
+                && SuccessorDetector.otherWritableNodes(observations).isEmpty());
+    if (!settled || observations.successor() != null) {
       return nowNanos;
     }
     return observations
