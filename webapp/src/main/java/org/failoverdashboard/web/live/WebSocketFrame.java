@@ -107,6 +107,9 @@ final class WebSocketFrame {
    */
   static WebSocketFrame takeMerged(Queue<WebSocketFrame> pendingFrames) {
     WebSocketFrame firstFrame = pendingFrames.remove();
+    if (pendingFrames.isEmpty()) {
+      return firstFrame;
+    }
     List<SerializedPush> mergedMessages = new ArrayList<>(firstFrame.messages);
     int mergedLength = firstFrame.text.length();
     for (WebSocketFrame next = pendingFrames.peek(); next != null; next = pendingFrames.peek()) {
@@ -166,7 +169,7 @@ final class WebSocketFrame {
    * Outside the heap, from where it is sent: the container would copy it there for each browser.
    */
   private static ByteBuffer deflate(String text) {
-    try (Deflater deflater = new Deflater(Deflater.DEFAULT_COMPRESSION, true)) {
+    try (Deflater deflater = new Deflater(Deflater.BEST_SPEED, true)) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length() / 4);
       try (DeflaterOutputStream deflaterStream = new DeflaterOutputStream(bytes, deflater)) {
         deflaterStream.write(text.getBytes(StandardCharsets.UTF_8));

@@ -74,13 +74,20 @@ class ClusterMetrics {
 
     /** Whether the gauges that there are say all of the other view. */
     boolean hasSameSeries(ClusterView other) {
-      return seriesKeys(view).equals(seriesKeys(other));
+      // This runs after every probe, so it allocates nothing.
+      List<NodeView> nodes = view.nodes();
+      boolean same = nodes.size() == other.nodes().size();
+      for (int i = 0; same && i < nodes.size(); i++) {
+        same = hasSameSeries(nodes.get(i), other.nodes().get(i));
+      }
+      return same;
     }
 
-    private static Set<List<Object>> seriesKeys(ClusterView view) {
-      return view.nodes().stream()
-          .map(node -> List.<Object>of(node.id(), node.name(), node.region(), isSwitchedOff(node)))
-          .collect(Collectors.toUnmodifiableSet());
+    private static boolean hasSameSeries(NodeView node, NodeView other) {
+      return node.id().equals(other.id())
+          && node.name().equals(other.name())
+          && node.region().equals(other.region())
+          && isSwitchedOff(node) == isSwitchedOff(other);
     }
 
     /** Returns the gauges of a node, which read its latest view. */

@@ -84,9 +84,9 @@ public final class ReadinessTable {
       Instant checkedAt) {
     ReadinessContext context = ReadinessContext.create(snapshot, deploymentFacts, ownership);
     List<String> skipped = UnverifiedChecks.withHiddenInput(context);
+    boolean monitorOnly = ownership.isMonitorOnly();
     for (ReadinessCheck row : CHECKS) {
-      if (!skipped.contains(row.id())
-          && (!context.acts().isMonitorOnly() || appliesToMonitorOnly(row))) {
+      if (!skipped.contains(row.id()) && (!monitorOnly || appliesToMonitorOnly(row))) {
         context = context.withFindings(row.findings(context).toList());
       }
     }
@@ -95,7 +95,7 @@ public final class ReadinessTable {
         checkedAt,
         snapshot.nowNanos(),
         snapshot.primary().map(observations -> observations.node().name()).orElse(null),
-        context.acts().isMonitorOnly(),
+        monitorOnly,
         context.found().stream().sorted(Comparator.comparing(Finding::severity)).toList(),
         UnverifiedChecks.CHECKS.stream().flatMap(row -> row.findings(evaluated)).toList());
   }

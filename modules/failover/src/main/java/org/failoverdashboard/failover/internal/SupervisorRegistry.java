@@ -44,6 +44,9 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
 
   private static final int MAX_WARM_UPS_PER_CALL = 2;
 
+  /** Enough for the JIT compiler. Afterward, a fleet needs no more warm-ups than one cluster. */
+  private static final int FREQUENT_WARM_UPS = 200;
+
   private record Running(ClusterSupervisor supervisor, Thread thread, AtomicLong rounds) {}
 
   private record SemaphoreSignal(Semaphore rung, AtomicLong rounds)
@@ -74,6 +77,10 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
   private final RoundRobinBatcher warmUpBatcher = new RoundRobinBatcher(WARM_UP_BATCHES);
   private volatile @Nullable String failoverBlocker;
   private volatile boolean stopping;
+
+  // Only the warm-up task uses these.
+  private long warmUpCount;
+  private int batchesToSkip;
 
   @Inject
   SupervisorRegistry(
@@ -170,8 +177,17 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
 
   /** Warms up the failover code. A few clusters per call are enough for that. */
   void warmUp() {
+    if (batchesToSkip > 0) {
+      batchesToSkip--;
+      return;
+    }
+    boolean compiled = warmUpCount >= FREQUENT_WARM_UPS;
     List<ClusterId> warmUpBatch =
-        warmUpBatcher.next(running.keySet()).stream().limit(MAX_WARM_UPS_PER_CALL).toList();
+        warmUpBatcher.next(running.keySet()).stream()
+            .limit(compiled ? 1 : MAX_WARM_UPS_PER_CALL)
+            .toList();
+    warmUpCount += warmUpBatch.size();
+    batchesToSkip = compiled && !warmUpBatch.isEmpty() ? WARM_UP_BATCHES - 1 : 0;
     for (ClusterId cluster : warmUpBatch) {
       Running supervised = running.get(cluster);
       if (supervised != null) {

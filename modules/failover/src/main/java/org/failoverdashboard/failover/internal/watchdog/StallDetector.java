@@ -17,6 +17,9 @@ final class StallDetector {
   /** Under overload, some loops wait long for a CPU while the others run. */
   static final int SINGLE_LOOP_IDLE_LIMIT = 120;
 
+  /** A steady loop is idle for this long. Examining its stack each time would be expensive. */
+  private static final int NORMAL_IDLE_CHECKS = 2;
+
   private record History(long rounds, int idleChecks) {}
 
   private Map<Thread, History> histories = Map.of();
@@ -31,7 +34,9 @@ final class StallDetector {
     for (LoopProgress loop : loops) {
       History previous = histories.get(loop.thread());
       int idleChecks =
-          previous == null || previous.rounds() != loop.rounds() || mayBeIdle.test(loop)
+          previous == null
+                  || previous.rounds() != loop.rounds()
+                  || (previous.idleChecks() >= NORMAL_IDLE_CHECKS && mayBeIdle.test(loop))
               ? 0
               : previous.idleChecks() + 1;
       updatedHistories.put(loop.thread(), new History(loop.rounds(), idleChecks));

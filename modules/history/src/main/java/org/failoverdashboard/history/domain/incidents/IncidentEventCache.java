@@ -17,11 +17,13 @@ import org.failoverdashboard.history.api.incidents.Incident;
 /** Caches the events of recent and open incidents, without duplicates. Not thread-safe. */
 public final class IncidentEventCache {
   /**
-   * The order of incidents: by their ids, which is that of their making (UUIDv7). Compared as text,
-   * as PostgreSQL does it in effect: {@link UUID#compareTo} takes the halves as signed numbers.
+   * The order of incidents: by their ids, which is that of their making (UUIDv7). Compared without
+   * a sign, as PostgreSQL does it: {@link UUID#compareTo} takes the halves as signed numbers.
    */
   public static final Comparator<UUID> NEWEST_FIRST =
-      Comparator.comparing(UUID::toString).reversed();
+      Comparator.comparing(UUID::getMostSignificantBits, Long::compareUnsigned)
+          .thenComparing(UUID::getLeastSignificantBits, Long::compareUnsigned)
+          .reversed();
 
   /** Large enough to track every incident when a region with a thousand clusters fails. */
   public static final int MAX_OPEN_INCIDENTS = 2_000;
@@ -32,7 +34,10 @@ public final class IncidentEventCache {
   /** See {@link Incident#open}. */
   private final Set<UUID> openIncidents = new HashSet<>();
 
-  private final TreeMap<UUID, Map<UUID, DomainEvent>> newestFirst = new TreeMap<>(NEWEST_FIRST);
+  /** The projection is kept, because several tasks read all incidents every second. */
+  private record Entry(Map<UUID, DomainEvent> events, Optional<Incident> incident) {}
+
+  private final TreeMap<UUID, Entry> newestFirst = new TreeMap<>(NEWEST_FIRST);
 
   /**
    * @param capacity how many incidents are kept; the oldest go first, and of the open ones {@link
@@ -60,19 +65,20 @@ public final class IncidentEventCache {
     if (incidentId == null || !IncidentProjection.affectsIncident(event)) {
       return Optional.empty();
     }
-    boolean alreadyCached = newestFirst.containsKey(incidentId);
+    Entry cached = newestFirst.get(incidentId);
     Map<UUID, DomainEvent> incidentEvents =
-        newestFirst.computeIfAbsent(incidentId, _ -> new LinkedHashMap<>());
+        cached == null ? new LinkedHashMap<>() : cached.events();
     if (incidentEvents.putIfAbsent(event.id(), event) != null) {
       return Optional.empty();
     }
-    Optional<Incident> now = project(incidentEvents);
+    Optional<Incident> now = IncidentProjection.project(new ArrayList<>(incidentEvents.values()));
+    newestFirst.put(incidentId, new Entry(incidentEvents, now));
     if (now.filter(Incident::open).isPresent()) {
       openIncidents.add(incidentId);
     } else {
       openIncidents.remove(incidentId);
     }
-    if (!alreadyCached) {
+    if (cached == null) {
       evictOldestIncidents();
     }
     return now.filter(_ -> newestFirst.containsKey(incidentId));
@@ -91,9 +97,7 @@ public final class IncidentEventCache {
   /** Puts events that happened before all that is here in front, in their order. */
   public void addEarlier(List<DomainEvent> events) {
     List<DomainEvent> laterEvents =
-        newestFirst.values().stream()
-            .flatMap(incidentEvents -> incidentEvents.values().stream())
-            .toList();
+        newestFirst.values().stream().flatMap(entry -> entry.events().values().stream()).toList();
     newestFirst.clear();
     openIncidents.clear();
     events.forEach(this::add);
@@ -106,19 +110,19 @@ public final class IncidentEventCache {
         .entrySet()
         .removeIf(entry ->
             !keptIds.contains(entry.getKey())
-                && entry.getValue().values().stream()
+                && entry.getValue().events().values().stream()
                     .allMatch(event -> event.at().isBefore(before)));
     openIncidents.retainAll(newestFirst.keySet());
   }
 
   public Optional<Incident> incident(UUID incidentId) {
-    return Optional.ofNullable(newestFirst.get(incidentId)).flatMap(IncidentEventCache::project);
+    return Optional.ofNullable(newestFirst.get(incidentId)).flatMap(Entry::incident);
   }
 
   /** Omits merged incidents. */
   public List<Incident> newestFirst() {
     return newestFirst.values().stream()
-        .flatMap(incidentEvents -> project(incidentEvents).stream())
+        .flatMap(entry -> entry.incident().stream())
         .filter(incident -> incident.merged() == null)
         .toList();
   }
@@ -129,9 +133,5 @@ public final class IncidentEventCache {
         .sorted(NEWEST_FIRST)
         .flatMap(incidentId -> incident(incidentId).stream())
         .toList();
-  }
-
-  private static Optional<Incident> project(Map<UUID, DomainEvent> incidentEvents) {
-    return IncidentProjection.project(new ArrayList<>(incidentEvents.values()));
   }
 }
