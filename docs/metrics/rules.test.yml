@@ -71,6 +71,7 @@ tests:
       - {series: 'failover_node_replication_lag_bytes{cluster="late", node="c", region="us", instance="one"}', values: 60000000x100}
       - {series: 'failover_dependency_up{dependency="control-database", instance="one"}', values: 0x100}
       - {series: 'failover_dependency_up{dependency="redis", instance="one"}', values: 0x100}
+      - {series: 'failover_instance_overloaded{instance="one"}', values: 1x100}
       - {series: 'failover_events_dropped_total{instance="one"}', values: 0+1x100}
       - {series: 'http_server_request_duration_seconds_bucket{http_route="/api/v1/status", le="1.0", instance="one"}', values: 0x100}
       - {series: 'http_server_request_duration_seconds_bucket{http_route="/api/v1/status", le="5.0", instance="one"}', values: 0+9x100}
@@ -102,6 +103,7 @@ tests:
           - {labels: '{alertname="FailoverDashboardAway"}', value: 1}
           - {labels: '{alertname="FailoverControlDatabaseAway"}', value: 1}
           - {labels: '{alertname="FailoverRedisAway"}', value: 1}
+          - {labels: '{alertname="FailoverInstanceOverloaded"}', value: 1}
           - {labels: '{alertname="FailoverHistoryLost"}', value: 1}
           - {labels: '{alertname="FailoverDashboardSlow"}', value: 1}
           - {labels: '{alertname="FailoverPasswordsAreGuessed"}', value: 1}

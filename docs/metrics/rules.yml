@@ -282,6 +282,14 @@ groups:
           summary: "{{ $labels.instance }} cannot reach Redis"
           description: Failover continues, but instances do not share live status. Check Redis and the network.
           runbook_url: docs/operations/monitoring.md#redis-away
+      - alert: FailoverInstanceOverloaded
+        expr: failover_instance_overloaded == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} lacks CPU time for its probes"
+          description: An unresponsive primary is detected later. Add CPU, or raise probe_interval_ms.
+          runbook_url: docs/reference/performance.md#overload
       - alert: FailoverHistoryLost
         expr: increase(failover_events_dropped_total[15m]) > 0 or increase(failover_samples_dropped_total[15m]) > 0
         labels: {severity: warning}

@@ -15,6 +15,7 @@ import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.monitoring.api.InstanceLoad;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
@@ -29,6 +30,7 @@ public class FleetMetrics {
   @Inject private PredictionService predictions;
   @Inject private ControlDatabase database;
   @Inject private RedisHealth redis;
+  @Inject private InstanceLoad load;
   @Inject private IncidentService incidentService;
 
   void register(@Observes @Initialized(ApplicationScoped.class) Object start) {
@@ -68,6 +70,10 @@ public class FleetMetrics {
           _ -> countFindings(checkName),
           new Tag("check", checkName));
     }
+    gauges.add(
+        "failover_instance_overloaded",
+        "1 if this instance lacks CPU time for its probes, otherwise 0",
+        _ -> load.isOverloaded() ? 1 : 0);
     registerDependencyGauge(
         "control-database", () -> database.status().state() == ControlDatabase.State.READY);
     registerDependencyGauge("redis", redis::available);

@@ -4,6 +4,7 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.tasks.PeriodicTask;
@@ -33,6 +34,7 @@ import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository
 import org.failoverdashboard.failover.internal.servers.FenceMonitor;
 import org.failoverdashboard.failover.internal.servers.LogicalSlotReconciler;
 import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
+import org.failoverdashboard.monitoring.api.InstanceLoad;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 
 /** The failover module's periodic tasks, except for the renewal of the leader lease. */
@@ -47,15 +49,18 @@ record FailoverTasks(
   FailoverTasks {}
 
   @Produces
-  List<PeriodicTask> supervision(FenceMonitor fences) {
+  List<PeriodicTask> supervision(FenceMonitor fences, InstanceLoad load) {
+    BooleanSupplier warmUpDue = load.deferrable();
+    BooleanSupplier readinessDue = load.deferrable();
     return List.of(
         task("wake-supervisors", Duration.ofMillis(250), supervisors::wakeAll)
             .triggeredBy(Trigger.VIRTUAL_THREAD),
         task("warm-up-failover", Duration.ofMillis(500), supervisors::warmUp)
-            .triggeredBy(Trigger.VIRTUAL_THREAD),
+            .triggeredBy(Trigger.VIRTUAL_THREAD)
+            .when(() -> isInventoryCurrent() && warmUpDue.getAsBoolean()),
         task("check-readiness", ReadinessMonitor.TICK_INTERVAL, readiness::checkDueClusters)
             .triggeredBy(Trigger.VIRTUAL_THREAD)
-            .when(() -> isInventoryCurrent() && ownership.known()),
+            .when(() -> isInventoryCurrent() && ownership.known() && readinessDue.getAsBoolean()),
         task("check-failover-log", Duration.ofSeconds(5), supervisors::dryRunRecords),
         task("check-fences", Duration.ofSeconds(1), fences::reconcile));
   }

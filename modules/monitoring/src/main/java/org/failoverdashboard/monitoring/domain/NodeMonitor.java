@@ -41,6 +41,19 @@ public final class NodeMonitor {
     void observed(ProbeResult result, long atNanos);
   }
 
+  /** Chooses the pause between successful probes. */
+  public interface Pace {
+    /** Always uses the configured interval. */
+    Pace FIXED = new Pace() {};
+
+    default Duration interval(Policy policy) {
+      return policy.probeInterval();
+    }
+
+    /** Receives the time by which a pause exceeded its interval. */
+    default void recordDelay(long nanos) {}
+  }
+
   /** Pause after the first failed connect; doubled up to the probe interval. */
   private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(10);
 
@@ -58,6 +71,7 @@ public final class NodeMonitor {
 
   private final Server server;
   private final Policy policy;
+  private final Pace pace;
   private final Sink sink;
   private final Time time;
   private final ExitEvidence evidence;
@@ -68,6 +82,12 @@ public final class NodeMonitor {
   private Duration lastRoundTrip = Duration.ZERO;
 
   public NodeMonitor(Server server, Policy policy, ExitEvidence evidence, Sink sink, Time time) {
+    this(server, policy, Pace.FIXED, evidence, sink, time);
+  }
+
+  public NodeMonitor(
+      Server server, Policy policy, Pace pace, ExitEvidence evidence, Sink sink, Time time) {
+    this.pace = pace;
     this.evidence = evidence;
     this.backoff = new Backoff(FIRST_RETRY_DELAY, policy.probeInterval());
     this.server = server;
@@ -104,7 +124,7 @@ public final class NodeMonitor {
         sentNanos = time.nanoTime();
         probe(session, sentNanos);
         responded = true;
-        session.awaitDisconnect(policy.probeInterval());
+        pause(session);
       }
     } catch (NodeException failure) {
       if (responded) {
@@ -116,6 +136,13 @@ public final class NodeMonitor {
         waitBeforeRetry(failure.kind());
       }
     }
+  }
+
+  private void pause(Session session) throws NodeException, InterruptedException {
+    Duration interval = pace.interval(policy);
+    long dueNanos = time.nanoTime() + interval.toNanos();
+    session.awaitDisconnect(interval);
+    pace.recordDelay(time.nanoTime() - dueNanos);
   }
 
   private void reportFailure(FailureKind kind, NodeException failure, long atNanos) {

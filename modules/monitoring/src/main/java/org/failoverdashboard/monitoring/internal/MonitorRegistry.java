@@ -2,6 +2,8 @@ package org.failoverdashboard.monitoring.internal;
 
 import static java.util.stream.Collectors.toSet;
 
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -25,6 +27,7 @@ import org.failoverdashboard.common.tasks.PeriodicTaskRunner;
 import org.failoverdashboard.common.threads.LoopProgress;
 import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.InstanceLoad;
 import org.failoverdashboard.monitoring.api.links.Degradation;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -45,6 +48,7 @@ import org.failoverdashboard.monitoring.domain.ConnectionProbe;
 import org.failoverdashboard.monitoring.domain.ExitEvidence;
 import org.failoverdashboard.monitoring.domain.KeepaliveRequester;
 import org.failoverdashboard.monitoring.domain.NodeMonitor;
+import org.failoverdashboard.monitoring.domain.ProbePacer;
 import org.failoverdashboard.monitoring.domain.TimelineReader;
 import org.failoverdashboard.monitoring.domain.WriteProbe;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -57,6 +61,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a monitor for each node in the inventory and provides their latest results. */
 final class MonitorRegistry implements LiveClusterViews, MonitoringService {
+  private static final Logger LOG = System.getLogger(MonitorRegistry.class.getName());
+
   private record NodeThread(
       Node node,
       NodeMonitor monitor,
@@ -81,6 +87,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   private final TimelineReader timelineReader;
   private final WaitEventSampler waitEvents;
   private final KeepaliveRequester keepaliveRequester;
+  private final ProbePacer pacer;
   private final ConnectLimiter limiter = new ConnectLimiter();
   private final Map<NodeId, NodeThread> nodeThreads = new ConcurrentHashMap<>();
   private final Map<ClusterId, WriteThread> writeThreads = new ConcurrentHashMap<>();
@@ -104,6 +111,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     this.threads = threads;
     this.instanceName = instanceName;
     this.time = time;
+    this.pacer = new ProbePacer(time.nanoTime());
     this.keepaliveRequester =
         new KeepaliveRequester(
             new JdbcReceiverTimeouts(control, this::probeNode, this::startThread), time);
@@ -208,6 +216,20 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     }
   }
 
+  InstanceLoad load() {
+    return pacer;
+  }
+
+  void adjustPace() {
+    boolean wasOverloaded = pacer.isOverloaded();
+    pacer.adjust(time.nanoTime());
+    if (pacer.isOverloaded() && !wasOverloaded) {
+      LOG.log(Level.WARNING, InstanceLoad.OVERLOAD_NOTICE);
+    } else if (wasOverloaded && !pacer.isOverloaded()) {
+      LOG.log(Level.INFO, "This instance is no longer overloaded");
+    }
+  }
+
   List<LoopProgress> progress() {
     return nodeThreads.values().stream()
         .map(node -> new LoopProgress(node.thread(), node.probes().get()))
@@ -247,7 +269,13 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
           probeCount.incrementAndGet();
         };
     NodeMonitor monitor =
-        new NodeMonitor(sessions, cluster.policy(), connections.evidence(), countingSink, time);
+        new NodeMonitor(
+            sessions,
+            cluster.policy(),
+            pacer.paceOf(clusterMonitor::view),
+            connections.evidence(),
+            countingSink,
+            time);
     String threadSuffix = cluster.name() + "-" + node.name();
     Thread probeThread =
         startLoop(

@@ -7,11 +7,13 @@ import org.failoverdashboard.common.tasks.PeriodicTask;
 import org.failoverdashboard.common.tasks.PeriodicTask.Trigger;
 import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.InstanceLoad;
 import org.failoverdashboard.monitoring.api.ProbeProgress;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.monitoring.domain.ClusterMonitor.MonitoringListener;
+import org.failoverdashboard.monitoring.domain.ProbePacer;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 
 /**
@@ -56,6 +58,10 @@ public final class MonitoringAssembly {
     return monitorRegistry::progress;
   }
 
+  public InstanceLoad load() {
+    return monitorRegistry.load();
+  }
+
   public NodeConnections connections() {
     return connections;
   }
@@ -69,12 +75,15 @@ public final class MonitoringAssembly {
             .onStop(this::stop),
         new PeriodicTask("diagnose-clusters", shortInterval, monitorRegistry::reevaluate)
             .triggeredBy(Trigger.VIRTUAL_THREAD),
+        new PeriodicTask("pace-probes", ProbePacer.INTERVAL, monitorRegistry::adjustPace)
+            .triggeredBy(Trigger.VIRTUAL_THREAD),
         // Uses the control connections in batches, each one every five seconds.
         new PeriodicTask(
                 "warm-up-connections",
                 shortInterval,
                 () -> monitorRegistry.warmConnections(warmUpBatcher))
-            .triggeredBy(Trigger.VIRTUAL_THREAD));
+            .triggeredBy(Trigger.VIRTUAL_THREAD)
+            .when(load().deferrable()));
   }
 
   /** Reads the inventory and updates the monitors. */

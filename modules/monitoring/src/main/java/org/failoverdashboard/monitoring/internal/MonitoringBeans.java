@@ -9,6 +9,7 @@ import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.monitoring.api.InstanceLoad;
 import org.failoverdashboard.monitoring.api.ProbeProgress;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
@@ -59,6 +60,12 @@ class MonitoringBeans {
   @Singleton
   LiveClusterViews liveState(MonitoringAssembly monitoring) {
     return monitoring.liveState();
+  }
+
+  @Produces
+  @Singleton
+  InstanceLoad load(MonitoringAssembly monitoring) {
+    return monitoring.load();
   }
 
   @Produces

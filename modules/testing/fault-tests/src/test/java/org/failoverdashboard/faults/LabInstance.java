@@ -44,6 +44,7 @@ import org.failoverdashboard.failover.internal.emergency.EmergencyJournal;
 import org.failoverdashboard.failover.internal.instances.LeaderLease;
 import org.failoverdashboard.failover.internal.instances.ReservedConnections;
 import org.failoverdashboard.fixtures.PlaintextCipher;
+import org.failoverdashboard.monitoring.api.InstanceLoad;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -114,6 +115,7 @@ final class LabInstance implements AutoCloseable {
             Map.entry(PeerViews.class, (PeerViews) List::of),
             Map.entry(GroupMonitor.class, (GroupMonitor) Optional::empty),
             Map.entry(MonitoringService.class, monitoring.monitors()),
+            Map.entry(InstanceLoad.class, monitoring.load()),
             Map.entry(LiveClusterViews.class, monitoring.liveState()),
             Map.entry(NodeConnections.class, monitoring.connections()),
             Map.entry(Inventory.class, inventory),

@@ -139,8 +139,8 @@ public record DashboardState(
   /**
    * A component that is unavailable or blocked.
    *
-   * @param part {@code control_database}, {@code redis}, {@code failover}, {@code storm_brake} or
-   *     {@code history}
+   * @param part {@code control_database}, {@code redis}, {@code failover}, {@code storm_brake},
+   *     {@code overload} or {@code history}
    * @param reason the impact, for display
    */
   public record Degraded(String part, String reason) {}

@@ -16,6 +16,7 @@ import org.failoverdashboard.failover.api.CircuitBreakerService;
 import org.failoverdashboard.failover.api.FailoverCapability;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
 import org.failoverdashboard.history.api.events.EventBacklog;
+import org.failoverdashboard.monitoring.api.InstanceLoad;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.web.live.status.DashboardState.Degraded;
 
@@ -28,6 +29,7 @@ public class DegradedComponents {
   @Inject private SampleBacklog samples;
   @Inject private FailoverCapability capability;
   @Inject private CircuitBreakerService circuitBreaker;
+  @Inject private InstanceLoad load;
   @Inject private Time time;
 
   private final HistoryGap historyGap = new HistoryGap();
@@ -68,6 +70,9 @@ public class DegradedComponents {
                   + ". Automatic failover is blocked for all clusters until an operator"
                   + " releases the circuit breaker or all clusters have been healthy for"
                   + " a while."));
+    }
+    if (load.isOverloaded()) {
+      components.add(new Degraded("overload", InstanceLoad.OVERLOAD_NOTICE));
     }
     historyGap
         .update(eventBacklog.status().lost(), samples.status().lost(), time.now())

@@ -144,6 +144,7 @@ public final class LiveBench {
       case PAUSED -> new StalledBrowserBench(environment, settings, measurements).measure();
       case REST -> RestBench.measure(environment, measurements);
       case MANY -> new PushBench(environment, settings, measurements).measureManySessions();
+      case OVERLOAD -> new OverloadBench(environment, settings, measurements).measure();
       case TWO -> TwoInstanceBench.measure(environment, settings, measurements);
     }
   }
@@ -155,6 +156,7 @@ public final class LiveBench {
     REST,
     PROBES,
     MANY,
+    OVERLOAD,
     TWO;
 
     String label() {

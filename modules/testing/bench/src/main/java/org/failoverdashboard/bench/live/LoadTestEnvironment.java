@@ -186,6 +186,10 @@ public final class LoadTestEnvironment implements AutoCloseable {
     return new ProcessStats(firstInstance().liberty().pid(), commandContext.time());
   }
 
+  Path directory() {
+    return benchDirectory;
+  }
+
   int nodeCount() {
     return nodeCount;
   }
