@@ -117,6 +117,8 @@ final class SetupIT {
     assertThat(hosts.psql(3, KEEPALIVES_SQL).strip())
         .as("the user's value stays")
         .isEqualTo("60 5");
+    // A later step expects equal settings on all nodes.
+    hosts.psql(3, "ALTER SYSTEM SET tcp_keepalives_idle = 10;\nSELECT pg_reload_conf();");
     assertThat(hosts.asRoot(1, "stat -c '%U:%G %a' " + HBA_FILE)).isEqualTo("root:postgres 640\n");
     assertThat(output).contains(runCli(0, "haproxy").strip(), "--client-address");
     Path haproxyConfig =
