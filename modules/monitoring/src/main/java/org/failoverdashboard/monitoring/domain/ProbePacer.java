@@ -23,6 +23,9 @@ public final class ProbePacer implements InstanceLoad {
   /** With fewer waiting probes, they are not the cause of the delay, and pacing cannot help. */
   private static final int MIN_WAITING_PROBES = 16;
 
+  /** An observation counts as stale only after more than four intervals. */
+  private static final int MAX_SLOWDOWN = 4;
+
   private static final double INCREASE = 1.5;
   private static final double DECREASE = 0.92;
 

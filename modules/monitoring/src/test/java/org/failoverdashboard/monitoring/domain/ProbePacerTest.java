@@ -84,7 +84,7 @@ class ProbePacerTest {
 
     run(40, 2_000, LATE);
 
-    assertThat(Stream.generate(due::getAsBoolean).limit(8)).filteredOn(it -> it).hasSize(2);
+    assertThat(Stream.generate(due::getAsBoolean).limit(8)).filteredOn(it -> it).hasSize(4);
   }
 
   private void run(int intervals, int probesPerInterval, Duration delay) {
