@@ -120,7 +120,7 @@ tests:
             exp_annotations:
               summary: The primary of dead has failed and the cluster does not accept writes
               description: Check on the cluster page why no failover has completed.
-              runbook_url: docs/operations/monitoring.md#primary-lost
+              runbook_url: docs/reference/alerts.md#primary-lost
       - eval_time: 20m
         alertname: FailoverRegionLost
         exp_alerts:
@@ -128,7 +128,7 @@ tests:
             exp_annotations:
               summary: No node in region us responds
               description: Check on the overview that each affected cluster has a primary.
-              runbook_url: docs/operations/monitoring.md#region-lost
+              runbook_url: docs/reference/alerts.md#region-lost
       # The paused cluster bare raises no readiness alert.
       - eval_time: 20m
         alertname: FailoverNotReady
@@ -137,7 +137,7 @@ tests:
             exp_annotations:
               summary: Cluster stuck is not ready for failover
               description: A failed primary would not be replaced. See the Readiness page.
-              runbook_url: docs/operations/monitoring.md#not-ready
+              runbook_url: docs/reference/alerts.md#not-ready
       - eval_time: 15s
         alertname: FailoverPrimaryLost
         exp_alerts: []

@@ -1,4 +1,4 @@
-# Prometheus alerting rules for the metrics in docs/reference/metrics-and-events.md. If you use the built-in alerts (docs/operations/monitoring.md)
+# Prometheus alerting rules for the metrics in docs/reference/metrics-and-events.md. If you use the built-in alerts (docs/reference/alerts.md)
 # you still need the group failover-dashboard, which detects a stopped instance. Runbook paths are in this repository.
 groups:
   - name: failover-clusters
@@ -10,14 +10,14 @@ groups:
         annotations:
           summary: The primary of {{ $labels.cluster }} has failed and the cluster does not accept writes
           description: Check on the cluster page why no failover has completed.
-          runbook_url: docs/operations/monitoring.md#primary-lost
+          runbook_url: docs/reference/alerts.md#primary-lost
       - alert: FailoverRefused
         expr: max(failover_incidents_open{state="blocked"}) > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} failovers are blocked"
           description: Clients cannot write. Check the reason on the cluster page, then restore the primary or force a failover.
-          runbook_url: docs/operations/monitoring.md#failover-refused
+          runbook_url: docs/reference/alerts.md#failover-refused
       - alert: FailoverNoPrimary
         expr: max by (cluster) (failover_cluster_diagnosis{diagnosis=~"no_primary|primary_suspected|primary_rejecting|primary_unreachable"}) == 1
         for: 1m
@@ -25,7 +25,7 @@ groups:
         annotations:
           summary: Cluster {{ $labels.cluster }} has no usable primary
           description: Clients may be unable to write. Check each node on the cluster page.
-          runbook_url: docs/operations/monitoring.md#no-primary
+          runbook_url: docs/reference/alerts.md#no-primary
       - alert: FailoverNotMonitored
         expr: |
           min by (cluster) (failover_cluster_diagnosis{diagnosis="unknown"}) == 1 and on (cluster) failover_node_role
@@ -34,7 +34,7 @@ groups:
         annotations:
           summary: No instance has a current probe result for {{ $labels.cluster }}
           description: No failover can start. Check the network and the logs of the instances.
-          runbook_url: docs/operations/monitoring.md#not-monitored
+          runbook_url: docs/reference/alerts.md#not-monitored
       - alert: FailoverTwoPrimaries
         expr: max by (cluster) (failover_cluster_diagnosis{diagnosis="two_primaries"}) == 1
         for: 10s
@@ -42,7 +42,7 @@ groups:
         annotations:
           summary: Two nodes of {{ $labels.cluster }} accept writes (split brain)
           description: Data can diverge. Block client access to one node and select the correct primary on the cluster page.
-          runbook_url: docs/operations/monitoring.md#two-primaries
+          runbook_url: docs/reference/alerts.md#two-primaries
       - alert: FailoverWritesStalled
         expr: max by (cluster) (failover_cluster_diagnosis{diagnosis=~"commits_stalled|writes_stalled"}) == 1
         for: 30s
@@ -50,7 +50,7 @@ groups:
         annotations:
           summary: Commits on {{ $labels.cluster }} are stalled
           description: Clients cannot commit. Check the synchronous standbys and the primary's disk.
-          runbook_url: docs/operations/monitoring.md#writes-stalled
+          runbook_url: docs/reference/alerts.md#writes-stalled
       - alert: FailoverNoStandby
         expr: |
           count by (cluster) (group by (cluster, node) (failover_node_up)) > 1
@@ -60,7 +60,7 @@ groups:
         annotations:
           summary: The primary of {{ $labels.cluster }} has no available standby
           description: A failed primary could not be replaced. Restore a standby.
-          runbook_url: docs/operations/monitoring.md#no-standby
+          runbook_url: docs/reference/alerts.md#no-standby
       - alert: FailoverReplicationLag
         expr: |
           (max by (cluster, node, region) (failover_node_replication_lag_seconds) > 300
@@ -71,7 +71,7 @@ groups:
         annotations:
           summary: "{{ $labels.node }} has a replay lag of more than 5 min or 50 MB"
           description: The standby serves stale data. The cluster page shows the cause and the forecast.
-          runbook_url: docs/operations/monitoring.md#lag
+          runbook_url: docs/reference/alerts.md#lag
       - alert: FailoverWalAtRisk
         expr: min by (cluster, node, region) (failover_node_wal_removal_seconds) < 3600
         for: 1m
@@ -79,7 +79,7 @@ groups:
         annotations:
           summary: "{{ $labels.node }} can lose the WAL it needs within an hour, or has lost it"
           description: Restore its replication or raise the limit that the cluster page names. After the loss, rebuild it.
-          runbook_url: docs/operations/monitoring.md#wal-at-risk
+          runbook_url: docs/reference/alerts.md#wal-at-risk
       - alert: FailoverLogicalConsumersBlocked
         expr: max(failover_readiness_findings{check="logical-consumers-blocked"}) > 0
         for: 1m
@@ -87,7 +87,7 @@ groups:
         annotations:
           summary: Logical consumers wait for a slot in synchronized_standby_slots
           description: They receive no changes. The Readiness page names the cluster and shows the fix.
-          runbook_url: docs/operations/monitoring.md#logical-consumers-blocked
+          runbook_url: docs/reference/alerts.md#logical-consumers-blocked
       - alert: FailoverArchivingFails
         expr: max(failover_readiness_findings{check=~"archiving-fails|archiving-stalled"}) > 0
         for: 1m
@@ -95,7 +95,7 @@ groups:
         annotations:
           summary: A WAL archiver fails or hangs
           description: WAL accumulates, and backups cannot be recovered to the present. The Readiness page names the server.
-          runbook_url: docs/operations/monitoring.md#archiving-fails
+          runbook_url: docs/reference/alerts.md#archiving-fails
       - alert: FailoverClientsMisrouted
         expr: max(failover_readiness_findings{check=~"primary-unrouted|client-address-misrouted|pooler-misrouted"}) > 0
         for: 1m
@@ -103,7 +103,7 @@ groups:
         annotations:
           summary: Applications do not reach a primary
           description: Writes fail or reach a wrong server. The Readiness page names the cluster and the route.
-          runbook_url: docs/operations/monitoring.md#clients-misrouted
+          runbook_url: docs/reference/alerts.md#clients-misrouted
       - alert: FailoverApplicationLockedOut
         expr: max(failover_readiness_findings{check="application-locked-out"}) > 0
         for: 1m
@@ -111,7 +111,7 @@ groups:
         annotations:
           summary: A primary's pg_hba.conf rejects an application
           description: The application cannot connect. The Readiness page names it.
-          runbook_url: docs/operations/monitoring.md#application-locked-out
+          runbook_url: docs/reference/alerts.md#application-locked-out
       - alert: FailoverLoadBalancerLost
         expr: max(failover_readiness_findings{check="load-balancer-lost"}) > 0
         for: 30s
@@ -119,7 +119,7 @@ groups:
         annotations:
           summary: A load balancer has stopped polling
           description: Its clients would not follow a failover. The Readiness page names it.
-          runbook_url: docs/operations/monitoring.md#load-balancer-lost
+          runbook_url: docs/reference/alerts.md#load-balancer-lost
       - alert: FailoverConsumerLost
         expr: max(failover_readiness_findings{check="consumer-lost"}) > 0
         for: 1m
@@ -127,7 +127,7 @@ groups:
         annotations:
           summary: A WAL consumer or logical consumer has stopped streaming
           description: A backup or subscriber receives no changes. The Readiness page names it.
-          runbook_url: docs/operations/monitoring.md#consumer-lost
+          runbook_url: docs/reference/alerts.md#consumer-lost
       - alert: FailoverSlotRetainsWal
         expr: max(failover_readiness_findings{check="slot-retains-wal"}) > 0
         for: 2m
@@ -135,7 +135,7 @@ groups:
         annotations:
           summary: An inactive slot retains more WAL than the policy allows
           description: It can fill the disk. The Readiness page names the slot and shows the fix.
-          runbook_url: docs/operations/monitoring.md#slot-retains-wal
+          runbook_url: docs/reference/alerts.md#slot-retains-wal
       - alert: FailoverProtectionLost
         expr: max(failover_readiness_findings{check="protection-lost"}) > 0
         for: 1m
@@ -143,7 +143,7 @@ groups:
         annotations:
           summary: A protected cluster has become monitored only
           description: A failed primary would not be replaced. The Readiness page names the cluster and the cause.
-          runbook_url: docs/operations/monitoring.md#protection-lost
+          runbook_url: docs/reference/alerts.md#protection-lost
       - alert: FailoverArchivingStopped
         expr: max(failover_readiness_findings{check="archiving-stopped"}) > 0
         for: 1m
@@ -151,7 +151,7 @@ groups:
         annotations:
           summary: A cluster no longer archives WAL
           description: Backups cannot be recovered to the present. The Readiness page names the cluster and the cause.
-          runbook_url: docs/operations/monitoring.md#archiving-stopped
+          runbook_url: docs/reference/alerts.md#archiving-stopped
       - alert: FailoverArchiveGap
         expr: max(failover_readiness_findings{check=~"archive-gap|archive-gap-permanent"}) > 0
         for: 1m
@@ -159,7 +159,7 @@ groups:
         annotations:
           summary: WAL from before a promotion may be missing from an archive
           description: Point-in-time recovery across the gap would fail. The Readiness page names the segments and shows the fix.
-          runbook_url: docs/operations/monitoring.md#archive-gap
+          runbook_url: docs/reference/alerts.md#archive-gap
       - alert: FailoverPrimarySlow
         expr: |
           max by (cluster, node, region) (failover_node_probe_seconds and on (cluster, node, instance) failover_node_role{role="primary"} == 1) > 1
@@ -168,7 +168,7 @@ groups:
         annotations:
           summary: The primary {{ $labels.node }} takes more than 1 s to respond
           description: Client queries may be slow too. Check the host's load and the network.
-          runbook_url: docs/operations/monitoring.md#slow
+          runbook_url: docs/reference/alerts.md#slow
       - alert: FailoverSlowCommits
         expr: |
           max by (cluster) (quantile_over_time(0.75, failover_cluster_commit_seconds[1m])) > 0.5
@@ -178,14 +178,14 @@ groups:
         annotations:
           summary: Commits on {{ $labels.cluster }} take more than 500 ms
           description: Client writes are slow. Check the primary's disk and the synchronous standbys.
-          runbook_url: docs/operations/monitoring.md#slow-commits
+          runbook_url: docs/reference/alerts.md#slow-commits
       - alert: FailoverNetworkDegraded
         expr: max by (cluster) (failover_cluster_network_degraded) == 1
         labels: {severity: warning}
         annotations:
           summary: A degraded region, link or node affects {{ $labels.cluster }}
           description: Commits may be slow. The overview names the location and the recommended action.
-          runbook_url: docs/operations/monitoring.md#region-degraded
+          runbook_url: docs/reference/alerts.md#region-degraded
       - alert: FailoverRegionLost
         expr: |
           count by (region) (group by (region, node, cluster) (failover_node_up)) > 1
@@ -197,7 +197,7 @@ groups:
         annotations:
           summary: No node in region {{ $labels.region }} responds
           description: Check on the overview that each affected cluster has a primary.
-          runbook_url: docs/operations/monitoring.md#region-lost
+          runbook_url: docs/reference/alerts.md#region-lost
       - alert: FailoverNotReady
         expr: min by (cluster) (failover_cluster_ready) == 0 unless on (cluster) (failover_cluster_paused == 1)
         for: 5m
@@ -205,7 +205,7 @@ groups:
         annotations:
           summary: Cluster {{ $labels.cluster }} is not ready for failover
           description: A failed primary would not be replaced. See the Readiness page.
-          runbook_url: docs/operations/monitoring.md#not-ready
+          runbook_url: docs/reference/alerts.md#not-ready
       - alert: FailoverPaused
         expr: max by (cluster) (failover_cluster_paused) == 1
         for: 15m
@@ -213,14 +213,14 @@ groups:
         annotations:
           summary: Automatic failover of {{ $labels.cluster }} is paused
           description: A failed primary would not be replaced. Resume automatic failover after the maintenance.
-          runbook_url: docs/operations/monitoring.md#paused
+          runbook_url: docs/reference/alerts.md#paused
       - alert: FailoverTooOften
         expr: max by (cluster) (changes(failover_cluster_term[1h])) > 5
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.cluster }} has changed its primary {{ $value }} times within an hour"
           description: Each change interrupts clients. Check the incident reports for a common cause.
-          runbook_url: docs/operations/monitoring.md#failover
+          runbook_url: docs/reference/alerts.md#failover
 
   - name: failover-dashboard
     rules:
@@ -231,7 +231,7 @@ groups:
         annotations:
           summary: Failover Dashboard instance {{ $labels.instance }} is unresponsive
           description: Failover needs a running instance. Check the host and the service.
-          runbook_url: docs/operations/monitoring.md#observer-lost
+          runbook_url: docs/reference/alerts.md#observer-lost
       # A target that leaves service discovery has no up series at all.
       - alert: FailoverDashboardAbsent
         expr: absent(up{job="failover"})
@@ -240,7 +240,7 @@ groups:
         annotations:
           summary: Prometheus finds no Failover Dashboard instance
           description: Failover may not be running. Check the instances, service discovery, and that the job is named failover.
-          runbook_url: docs/operations/monitoring.md#observer-lost
+          runbook_url: docs/reference/alerts.md#observer-lost
       - alert: FailoverControlDatabaseAway
         expr: failover_dependency_up{dependency="control-database"} == 0
         for: 1m
@@ -248,7 +248,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot reach the control database"
           description: This instance cannot start a failover. Check the control database and the network.
-          runbook_url: docs/operations/monitoring.md#control-database-away
+          runbook_url: docs/reference/alerts.md#control-database-away
       # The worst view counts, because a member that cannot report says 0.
       - alert: FailoverGroupNotProtected
         expr: min by (job) (failover_group_protected) == 0
@@ -257,7 +257,7 @@ groups:
         annotations:
           summary: The group may not survive the loss of a member
           description: Automatic failover may stop with the next fault. Run failover group status on a member to see the cause.
-          runbook_url: docs/operations/monitoring.md#group-at-risk
+          runbook_url: docs/reference/alerts.md#group-at-risk
       - alert: FailoverGroupUnavailable
         expr: max by (job) (failover_group_available) == 0
         for: 1m
@@ -265,7 +265,7 @@ groups:
         annotations:
           summary: No member of the group reports a control database that can commit
           description: No failover can start without it. Run failover group status on a member to see the cause.
-          runbook_url: docs/operations/monitoring.md#control-database-away
+          runbook_url: docs/reference/alerts.md#control-database-away
       - alert: FailoverGroupWarning
         expr: max by (job) (failover_group_warnings) > 0
         for: 10m
@@ -273,7 +273,7 @@ groups:
         annotations:
           summary: The group's status has warnings
           description: Members may share a region or differ in their settings. Run failover group status on a member.
-          runbook_url: docs/operations/monitoring.md#group-at-risk
+          runbook_url: docs/reference/alerts.md#group-at-risk
       - alert: FailoverRedisAway
         expr: failover_dependency_up{dependency="redis"} == 0
         for: 1m
@@ -281,7 +281,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot reach Redis"
           description: Failover continues, but instances do not share live status. Check Redis and the network.
-          runbook_url: docs/operations/monitoring.md#redis-away
+          runbook_url: docs/reference/alerts.md#redis-away
       - alert: FailoverInstanceOverloaded
         expr: failover_instance_overloaded == 1
         for: 5m
@@ -296,7 +296,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has dropped events or samples"
           description: The history has gaps. Check the control database and the journal's disk space.
-          runbook_url: docs/operations/monitoring.md#history-not-written
+          runbook_url: docs/reference/alerts.md#history-not-written
       - alert: FailoverDashboardSlow
         expr: |
           histogram_quantile(0.95, sum by (le, instance) (rate(http_server_request_duration_seconds_bucket{http_route=~"/api/v1/.*"}[5m]))) > 1

@@ -71,7 +71,7 @@ public class AlertsResource {
   @Operation(
       summary = "List open and recently resolved alerts",
       description =
-          "Alert kinds are listed in docs/operations/monitoring.md. Times come from the instance's"
+          "Alert kinds are listed in docs/reference/alerts.md. Times come from the instance's"
               + " clock. With as_of, only the alerts that were open at that time are"
               + " returned. Resolved alerts are kept for 90 days.")
   @APIResponse(responseCode = "200", description = "Open and recently resolved alerts")

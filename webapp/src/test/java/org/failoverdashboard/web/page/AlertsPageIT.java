@@ -152,7 +152,7 @@ final class AlertsPageIT {
       dashboardBrowser.fill("kind", "no-such-kind");
       dashboardBrowser.field("preview").press("Enter");
       assertThat(dashboardBrowser.find("main"))
-          .containsText("must be an alert kind from docs/operations/monitoring.md");
+          .containsText("must be an alert kind from docs/reference/alerts.md");
 
       dashboardBrowser.field("channel").selectOption("alerts");
       dashboardBrowser.press("delete");

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A problem that needs an operator's attention, from when it opens until it resolves.
  *
  * @param subject a cluster name, or another subject such as {@code region eu-west-1}
- * @param kind the id of the alert rule, as listed in docs/operations/monitoring.md
+ * @param kind the id of the alert rule, as listed in docs/reference/alerts.md
  * @param summary a readable description; its figures are updated while the alert is open
  * @param cluster null if the alert is not about a single cluster
  * @param region the affected region; null if not applicable

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusters cluster names
  * @param regions region codes
  * @param tags cluster tags; one match is enough
- * @param kinds ids from docs/operations/monitoring.md
+ * @param kinds ids from docs/reference/alerts.md
  * @param severities {@code CRITICAL} or {@code WARNING}
  * @param subjects subjects other than clusters, such as {@code observer two}. Serialized only when
  *     set, so that older versions can read other scopes

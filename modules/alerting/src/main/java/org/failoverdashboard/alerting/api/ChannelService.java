@@ -48,7 +48,7 @@ public interface ChannelService {
    * Returns the channels that such an alert would notify now, earliest first. The list is empty if
    * the alert would be silenced.
    *
-   * @param kind an id from docs/operations/monitoring.md
+   * @param kind an id from docs/reference/alerts.md
    * @param cluster the affected cluster, or null
    */
   List<AlertRecipient> recipients(@Nullable String kind, @Nullable String cluster);

@@ -14,8 +14,8 @@ import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.history.api.incidents.Incident;
 
 /**
- * Combines all alert rules. They are evaluated once per second, and docs/operations/monitoring.md
- * is generated from them.
+ * Combines all alert rules. They are evaluated once per second, and docs/reference/alerts.md is
+ * generated from them.
  */
 public final class AlertRules {
   /** One notification covers all failures in the region. */

@@ -84,7 +84,7 @@ public final class AlertScopeValidator {
         .orElseThrow(() ->
             new InvalidInputException(
                 "kind",
-                "must be an alert kind from docs/operations/monitoring.md, such as primary-lost"));
+                "must be an alert kind from docs/reference/alerts.md, such as primary-lost"));
   }
 
   /**
@@ -110,7 +110,7 @@ public final class AlertScopeValidator {
                 path + "kinds",
                 scope.kinds(),
                 kinds,
-                "is not an alert kind; see docs/operations/monitoring.md"),
+                "is not an alert kind; see docs/reference/alerts.md"),
             validateAllowedValues(
                 path + "severities",
                 scope.severities(),

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the alert reference in the manual against the code. */
 class AlertDocumentTest {
-  private static final Path DOCUMENT = Path.of("../../docs/operations/monitoring.md");
+  private static final Path DOCUMENT = Path.of("../../docs/reference/alerts.md");
 
   @Test
   void documentMatchesAlertTable() throws IOException {
