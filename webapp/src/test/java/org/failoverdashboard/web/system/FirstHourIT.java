@@ -40,7 +40,7 @@ final class FirstHourIT {
   private void followGuide(DebianHosts hosts) throws IOException {
     String page =
         section(Files.readString(ROOT.resolve("docs/operations/clusters.md")), "Add a cluster");
-    String rejoinPage = Files.readString(ROOT.resolve("docs/operations/rejoin.md"));
+    String rejoinPage = Files.readString(ROOT.resolve("docs/reference/manual-setup.md"));
     prepareRejoin(hosts, rejoinPage);
 
     hosts.start(
@@ -89,7 +89,7 @@ final class FirstHourIT {
         "billing could be failed over now.");
   }
 
-  /** What docs/operations/rejoin.md says to do on the database hosts. */
+  /** What docs/reference/manual-setup.md says to do on the database hosts. */
   private void prepareRejoin(DebianHosts hosts, String page) throws IOException {
     String installCommand = documentedCommand(page, "install -m 755").replaceFirst(" *#.*", "");
     hosts.psql(1, between(page, "```sql\n", "```").replace("…", PASSWORD));

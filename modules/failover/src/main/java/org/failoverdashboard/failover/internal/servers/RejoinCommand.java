@@ -29,7 +29,8 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
  * Rejoins a node through the host script, or else through the configured command. Its template is
- * split at whitespace and run without a shell; docs/operations/rejoin.md lists its placeholders.
+ * split at whitespace and run without a shell; docs/reference/manual-setup.md lists its
+ * placeholders.
  *
  * <p>Invariant: the command ends when its process exits, even if a child such as the server keeps
  * its output open.
