@@ -22,6 +22,7 @@ import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.Options;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.edits.MinimalInventory;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.VisibleRegions;
 import org.failoverdashboard.web.table.CsvServerList;
@@ -57,9 +58,14 @@ public class InventoryResource {
       @Parameter(description = "Include notification channels and alert routes")
           @QueryParam("alerting")
           @DefaultValue("false")
-          boolean alerting) {
+          boolean alerting,
+      @Parameter(description = "Omit default values, roles, pauses and maintenance")
+          @QueryParam("minimal")
+          @DefaultValue("false")
+          boolean minimal) {
     InventoryForm inventory = editor.export().only(caller.visible()::sees, regions::sees);
-    return ConfigurationDocument.of(inventory, alerting ? exportAlerting() : null);
+    return ConfigurationDocument.of(
+        minimal ? MinimalInventory.of(inventory) : inventory, alerting ? exportAlerting() : null);
   }
 
   /** Returns null while the control database is unavailable. Only the inventory is cached. */

@@ -32,9 +32,14 @@ final class InventoryCommand {
     @Option(names = "--alerting", description = "Include notification channels and alert routes.")
     boolean alerting;
 
+    @Option(
+        names = "--minimal",
+        description = "Omit default values, roles, pauses and maintenance. Suits version control.")
+    boolean minimal;
+
     @Override
     protected ExitStatus run(ClientSession session) {
-      String exportPath = "/inventory?alerting=" + alerting;
+      String exportPath = "/inventory?alerting=" + alerting + (minimal ? "&minimal=true" : "");
       if (session.json()) {
         session.terminal().print(session.api().get(exportPath).toPrettyString());
       } else {

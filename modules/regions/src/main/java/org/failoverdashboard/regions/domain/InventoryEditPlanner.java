@@ -33,6 +33,7 @@ import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
+import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.regions.domain.DeclaredInventory.Scope;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * all edits pass the same validation.
  */
 public final class InventoryEditPlanner {
+  private static final int GROUP_QUORUM = 2;
   private static final String REGION_FIELD_PREFIX = "regions[0].";
   private static final String CLUSTER = "clusters[0].";
   private static final String NODE_PATH = CLUSTER + "nodes[0].";
@@ -55,7 +57,11 @@ public final class InventoryEditPlanner {
    */
   private final boolean keepSuspensions;
 
-  private InventoryEditPlanner(VersionedInventory stored, boolean keepSuspensions) {
+  private final boolean inGroup;
+
+  private InventoryEditPlanner(
+      VersionedInventory stored, boolean keepSuspensions, boolean inGroup) {
+    this.inGroup = inGroup;
     this.keepSuspensions = keepSuspensions;
     this.stored = stored;
   }
@@ -69,7 +75,15 @@ public final class InventoryEditPlanner {
    *     modified concurrently
    */
   public static InventoryDraft draft(InventoryEdit edit, VersionedInventory stored) {
-    return new InventoryEditPlanner(stored, edit instanceof Import).createDraft(edit);
+    return draft(edit, stored, false);
+  }
+
+  /**
+   * @param inGroup whether the installation is a group, whose new clusters require two instances
+   */
+  public static InventoryDraft draft(
+      InventoryEdit edit, VersionedInventory stored, boolean inGroup) {
+    return new InventoryEditPlanner(stored, edit instanceof Import, inGroup).createDraft(edit);
   }
 
   private InventoryDraft createDraft(InventoryEdit edit) {
@@ -163,7 +177,7 @@ public final class InventoryEditPlanner {
       InventoryForm form, ViolationCollector violationCollector, String root, Scope scope) {
     DeclaredInventory declared =
         InventoryDocumentValidator.read(
-            withCloudRegions(withStoredPatroni(form)),
+            withCloudRegions(withKeptFields(form)),
             stored.inventory(),
             keepSuspensions,
             violationCollector);
@@ -174,15 +188,34 @@ public final class InventoryEditPlanner {
     return validateDraft(draft, violationCollector);
   }
 
-  /** Keeps an omitted Patroni address, because clients cannot read it back in full. */
-  private InventoryForm withStoredPatroni(InventoryForm form) {
+  private InventoryForm withKeptFields(InventoryForm form) {
     List<ClusterForm> clusters = form.clusters();
     return clusters == null
         ? form
         : new InventoryForm(
-            form.regions(), clusters.stream().map(this::withStoredPatroni).toList());
+            form.regions(),
+            clusters.stream().map(this::withStoredPatroni).map(this::withGroupQuorum).toList());
   }
 
+  /** An omitted quorum must neither weaken a cluster in a group nor change an existing one. */
+  @SuppressWarnings("NullAway") // validation reports null entries
+  private ClusterForm withGroupQuorum(ClusterForm form) {
+    if (!inGroup || form == null || form.name() == null) {
+      return form;
+    }
+    PolicyForm policy = requireNonNullElse(form.policy(), PolicyForm.EMPTY);
+    int quorum =
+        stored
+            .inventory()
+            .cluster(form.name())
+            .map(it -> it.policy().observersRequired())
+            .orElse(GROUP_QUORUM);
+    return policy.observersRequired() == null
+        ? form.withPolicy(policy.with(PolicyField.OBSERVERS_REQUIRED, quorum))
+        : form;
+  }
+
+  /** Keeps an omitted Patroni address, because clients cannot read it back in full. */
   @SuppressWarnings("NullAway") // validation reports null entries
   private ClusterForm withStoredPatroni(ClusterForm form) {
     if (form == null || form.patroni() != null || form.name() == null) {

@@ -8,10 +8,12 @@ import jakarta.transaction.Transactional;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.events.EventStore;
 import org.failoverdashboard.common.secrets.SecretCipher;
+import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
@@ -68,6 +70,10 @@ public class InventoryStore implements MemoryInventory.Source {
   @Inject private EventStore events;
   @Inject private IdGenerator idGenerator;
   @Inject private Time time;
+
+  @Inject
+  @Setting.Value(Setting.GROUP_STATUS)
+  private Optional<String> groupStatusFile;
 
   @Override
   public String revision() {
@@ -189,7 +195,8 @@ public class InventoryStore implements MemoryInventory.Source {
 
   /** Plans the edit. A resubmitted, identical password counts as unchanged. */
   private InventoryDraft createDraft(InventoryEdit edit, InventoryRows rows) {
-    InventoryDraft draft = InventoryEditPlanner.draft(edit, rows.toVersionedInventory());
+    InventoryDraft draft =
+        InventoryEditPlanner.draft(edit, rows.toVersionedInventory(), groupStatusFile.isPresent());
     return draft.mapClusters(cluster ->
         dropUnchangedPatroniPassword(cluster, rows)
             .withClients(dropUnchangedRoutingSecrets(cluster, rows))

@@ -2,6 +2,7 @@ package org.failoverdashboard.regions.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.Map;
 import org.failoverdashboard.regions.api.edits.InventoryChange.FieldChange;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.edits.MinimalInventory;
 import org.junit.jupiter.api.Test;
 
 /** Tests what an import does with the fields that its document omits. */
@@ -35,6 +37,41 @@ class ImportResetsTest {
     assertThat(importCluster("paused: false, " + nodeJson("host: 'db2', maintenance: false")))
         .containsExactly(
             new FieldChange("paused", true, false), new FieldChange("maintenance", true, false));
+  }
+
+  @Test
+  void minimalExportHasOnlyDeclaredValuesAndImportsWithoutChanges() throws IOException {
+    importCluster(
+        "paused: true, policy: {profile: 'fastest', shutdown_grace_ms: 9, observers_required: 2}, "
+            + nodeJson("host: 'db2', priority: 5, maintenance: true"));
+
+    InventoryForm minimal = MinimalInventory.of(stored.inventory().toForm());
+
+    String text =
+        JSON.copy()
+            .setDefaultPropertyInclusion(JsonInclude.Include.NON_NULL)
+            .writeValueAsString(minimal);
+    assertThat(text)
+        .contains(
+            "{\"observers_required\":2,\"profile\":\"fastest\",\"shutdown_grace_ms\":9}",
+            "\"priority\":5")
+        .doesNotContain("role", "paused", "maintenance", "5432", "promotion", "password_stored");
+    assertThat(importDocument(text)).isEmpty();
+  }
+
+  @Test
+  void newClusterOfAGroupRequiresTwoInstancesAndAnExistingOneKeepsItsQuorum() throws IOException {
+    String node =
+        "nodes: [{name: 'c1', region: 'eu-west-1', host: 'c1', user: 'u', password: 'p'}]";
+    InventoryForm form =
+        JSON.readValue(
+            "{clusters: [{name: 'orders'}, {name: 'crm', " + node + "}]}", InventoryForm.class);
+
+    DeclaredInventory after =
+        InventoryEditPlanner.draft(new InventoryEdit.Import(form, false), stored, true).after();
+
+    assertThat(after.cluster("crm").orElseThrow().policy().observersRequired()).isEqualTo(2);
+    assertThat(after.cluster("orders").orElseThrow().policy().observersRequired()).isOne();
   }
 
   @Test

@@ -61,6 +61,11 @@ public record ClusterForm(
         newName, policy, paused, tags, patroni, nodes, poolers, dns, cloudnativepg, clients);
   }
 
+  public ClusterForm withPolicy(PolicyForm newPolicy) {
+    return new ClusterForm(
+        name, newPolicy, paused, tags, patroni, nodes, poolers, dns, cloudnativepg, clients);
+  }
+
   public ClusterForm withPatroni(@Nullable String url) {
     return new ClusterForm(
         name, policy, paused, tags, url, nodes, poolers, dns, cloudnativepg, clients);
