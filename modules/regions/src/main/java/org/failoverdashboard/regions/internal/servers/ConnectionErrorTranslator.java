@@ -92,7 +92,11 @@ final class ConnectionErrorTranslator {
       case "3D000" ->
           new Violation("database", address + ": there is no database " + credentials.database());
       case "08004" -> new Violation("port", address + ": " + Sql.errorSummary(failure));
-      case "08P01", "08006", "08001" -> new Violation("port", notPostgresqlMessage(address));
+      // The driver reports its own login timeout with 08001, and without a cause.
+      case "08P01", "08006", "08001" ->
+          Sql.errorSummary(failure).contains("timed out")
+              ? new Violation("host", timeoutMessage(address))
+              : new Violation("port", notPostgresqlMessage(address));
       default -> new Violation("host", address + ": " + Sql.errorSummary(failure));
     };
   }
@@ -105,7 +109,8 @@ final class ConnectionErrorTranslator {
   }
 
   private static String timeoutMessage(HostPort address) {
-    return address + ": the connection timed out; check firewalls, the address and the port";
+    return address
+        + ": the connection timed out; check firewalls, the address and the port, or try again if the server is busy";
   }
 
   private static String notPostgresqlMessage(HostPort address) {
