@@ -8,7 +8,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.secrets.Sha256;
@@ -25,6 +27,7 @@ import org.failoverdashboard.group.network.Channel;
 import org.failoverdashboard.group.network.Listener;
 import org.failoverdashboard.group.network.MemberKeys;
 import org.failoverdashboard.group.network.Request;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a data directory a member. It prepares everything beside the directory {@code group}, and
@@ -37,9 +40,17 @@ public record Enrollment(
   /** The first member may still be starting. */
   private static final int CONNECT_ATTEMPTS = 10;
 
-  record Application(Member member, String secret, Heartbeat.Installation installation) {}
+  /**
+   * @param preview asks only for the settings; release 0.2.0 ignores it and admits the host
+   */
+  record Application(
+      Member member, String secret, Heartbeat.Installation installation, boolean preview) {}
 
-  record Admission(GroupState state, InstallationSecrets secrets) {}
+  /**
+   * @param settings only in the response to a preview
+   */
+  record Admission(
+      GroupState state, InstallationSecrets secrets, @Nullable Map<String, String> settings) {}
 
   /** Checks the name, the region and both ports, and changes nothing. */
   public void check() throws IOException {
@@ -76,9 +87,27 @@ public record Enrollment(
   /** Joins a group. A repeated attempt keeps its key, so it does not use the token twice. */
   public void join(JoinToken token, Heartbeat.Installation installation)
       throws IOException, InterruptedException {
+    join(token, installation, _ -> installation);
+  }
+
+  /**
+   * @param adopt receives the inviting member's settings before this host is admitted. It returns
+   *     the installation that results, or throws if this host cannot use them
+   */
+  public void join(
+      JoinToken token,
+      Heartbeat.Installation installation,
+      Function<Map<String, String>, Heartbeat.Installation> adopt)
+      throws IOException, InterruptedException {
     MemberKeys keys = prepare();
     Member self = member(keys.fingerprints());
-    Admission admission = apply(token, keys, new Application(self, token.secret(), installation));
+    Admission admission =
+        apply(token, keys, new Application(self, token.secret(), installation, true));
+    Map<String, String> settings = admission.settings();
+    if (settings != null) {
+      admission =
+          apply(token, keys, new Application(self, token.secret(), adopt.apply(settings), false));
+    }
     if (InstallationSecrets.existIn(dataDirectory)
         && !InstallationSecrets.in(dataDirectory).equals(admission.secrets())) {
       setAside(dataDirectory.resolve("secrets.properties"));

@@ -65,6 +65,11 @@ public final class GroupMember implements AutoCloseable {
 
     InstallationSecrets secrets();
 
+    /** Returns the settings that a joining member receives. */
+    default Map<String, String> sharedSettings() {
+      return Map.of();
+    }
+
     /** Stores the secrets, and returns when the instance uses them. */
     void install(InstallationSecrets secrets);
 

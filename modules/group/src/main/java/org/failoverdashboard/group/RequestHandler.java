@@ -83,7 +83,11 @@ record RequestHandler(
     GroupState next;
     do {
       next = shared.state().admit(application.member(), application.secret(), time.now());
-      requireCompatible(application.installation());
+      requireSameRelease(application.installation());
+      if (application.preview()) {
+        return new Enrollment.Admission(next, instance.secrets(), instance.sharedSettings());
+      }
+      requireSameKey(application.installation());
       if (!shared.await(() -> shared.view().canAdmit(), Duration.ofSeconds(5))) {
         throw new GroupException(
             "The group cannot admit a member until all its members run. Check ./failover group status, and try again.");
@@ -94,16 +98,20 @@ record RequestHandler(
         "{0} joined the group from {1}.",
         application.member().name(),
         application.member().address());
-    return new Enrollment.Admission(next, instance.secrets());
+    return new Enrollment.Admission(next, instance.secrets(), null);
   }
 
-  private void requireCompatible(Heartbeat.Installation joining) {
+  private void requireSameRelease(Heartbeat.Installation joining) {
     Heartbeat.Installation own = instance.installation();
     if (!joining.version().equals(own.version())) {
       throw new GroupException(
           "The group runs Failover Dashboard %s, but this host has %s. Nothing was changed. Install the same release."
               .formatted(own.version(), joining.version()));
     }
+  }
+
+  private void requireSameKey(Heartbeat.Installation joining) {
+    Heartbeat.Installation own = instance.installation();
     String key = Setting.SECRET_KEY.variable();
     if (!Objects.equals(joining.digests().get(key), own.digests().get(key))) {
       throw new GroupException(

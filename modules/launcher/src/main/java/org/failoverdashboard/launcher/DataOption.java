@@ -18,12 +18,15 @@ public final class DataOption {
 
   /** Returns the absolute path of the data directory. */
   public Path resolve(CommandContext commandContext) {
-    Map<String, String> variables = commandContext.variables();
+    return Objects.requireNonNullElse(directory, configured(commandContext.variables()))
+        .toAbsolutePath()
+        .normalize();
+  }
+
+  static Path configured(Map<String, String> variables) {
     String homeDirectory = variables.getOrDefault("HOME", System.getProperty("user.home"));
-    Path configuredPath =
-        Path.of(
-            variables.getOrDefault(
-                "FAILOVER_DATA", Path.of(homeDirectory, ".failover-dashboard").toString()));
-    return Objects.requireNonNullElse(directory, configuredPath).toAbsolutePath().normalize();
+    return Path.of(
+        variables.getOrDefault(
+            "FAILOVER_DATA", Path.of(homeDirectory, ".failover-dashboard").toString()));
   }
 }

@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.failoverdashboard.common.ProductVersion;
 import org.failoverdashboard.common.secrets.Sha256;
 import org.failoverdashboard.common.settings.Setting;
@@ -35,6 +34,11 @@ import org.jspecify.annotations.Nullable;
 /** Runs an instance together with its member of the group. */
 public final class MemberInstance implements GroupMember.Instance {
   private static final Duration MAX_RESTART_DELAY = Duration.ofMinutes(1);
+
+  /** The settings that release 0.2.0 compares too. */
+  static final List<Setting> COMPARED_SETTINGS =
+      List.of(Setting.SECRET_KEY, Setting.ADMIN_PASSWORD, Setting.REJOIN_COMMAND);
+
   private static final JsonMapper JSON = new JsonMapper();
 
   private final ServerRestarter restarter = new ServerRestarter();
@@ -60,10 +64,7 @@ public final class MemberInstance implements GroupMember.Instance {
 
   /** Describes what the members compare. Only digests leave the host. */
   public static Heartbeat.Installation installationOf(DashboardServerSettings settings) {
-    List<String> compared =
-        Stream.of(Setting.SECRET_KEY, Setting.ADMIN_PASSWORD, Setting.REJOIN_COMMAND)
-            .map(Setting::variable)
-            .toList();
+    List<String> compared = COMPARED_SETTINGS.stream().map(Setting::variable).toList();
     Map<String, String> digests = new TreeMap<>();
     Map<String, String> hooks = new TreeMap<>();
     settings
@@ -76,7 +77,9 @@ public final class MemberInstance implements GroupMember.Instance {
           }
         });
     digests.put("A fence, restart or hook command", digest(hooks.toString()));
-    return new Heartbeat.Installation(ProductVersion.CURRENT, digests);
+    Map<String, String> shared = new TreeMap<>(GroupSettings.toCompare(settings.environment()));
+    shared.replaceAll((_, value) -> digest(value));
+    return new Heartbeat.Installation(ProductVersion.CURRENT, digests, shared);
   }
 
   private static String digest(String value) {
@@ -165,6 +168,11 @@ public final class MemberInstance implements GroupMember.Instance {
   @Override
   public Heartbeat.Installation installation() {
     return installation;
+  }
+
+  @Override
+  public Map<String, String> sharedSettings() {
+    return GroupSettings.toSend(settings.environment());
   }
 
   @Override

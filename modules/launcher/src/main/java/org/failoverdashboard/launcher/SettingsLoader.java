@@ -30,8 +30,9 @@ import org.xml.sax.SAXException;
 import org.xml.sax.SAXParseException;
 
 /**
- * Loads and validates the settings. In increasing precedence, the sources are {@code
- * failover.conf}, the environment and Liberty's Admin Center. {@link Setting} is the catalog.
+ * Loads and validates the settings. In increasing precedence, the sources are the {@link
+ * GroupSettings}, {@code failover.conf}, the environment and Liberty's Admin Center. {@link
+ * Setting} is the catalog.
  */
 final class SettingsLoader {
   /** Contains {@code NAME=VALUE} lines, a format that systemd, Docker and Compose also read. */
@@ -101,6 +102,12 @@ final class SettingsLoader {
     Path adminCenterFile = LibertyFiles.ownSettings(confDirectory, dataDir.resolve("liberty"));
     if (!(unprivileged && isUnreadable(adminCenterFile))) {
       settings.putAll(SettingAliases.resolve(readAdminCenterSettings(adminCenterFile)));
+    }
+    // Without FAILOVER_DATA, a checkout keeps its data in the user's home directory.
+    Path groupFile = DataOption.configured(settings).resolve(GroupSettings.FILE_NAME);
+    if (Files.isReadable(groupFile)) {
+      settings.putAll(
+          GroupSettings.missingFrom(settings, SettingAliases.resolve(readConfigFile(groupFile))));
     }
     settings.putAll(readSecretFiles(settings, unprivileged));
     return settings;
@@ -244,8 +251,7 @@ final class SettingsLoader {
   }
 
   /** Reads secrets from files named by settings such as {@code FAILOVER_DB_PASSWORD_FILE}. */
-  private static Map<String, String> readSecretFiles(
-      Map<String, String> settings, boolean unprivileged) {
+  static Map<String, String> readSecretFiles(Map<String, String> settings, boolean unprivileged) {
     Map<String, String> secrets = new HashMap<>();
     settings.forEach((name, value) -> {
       String secretName = secretNameFor(name);

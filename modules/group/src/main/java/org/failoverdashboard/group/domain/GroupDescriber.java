@@ -5,11 +5,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.GroupStatus;
 import org.failoverdashboard.common.GroupStatus.GroupMemberRole;
 import org.failoverdashboard.common.GroupStatus.GroupMemberStatus;
+import org.jspecify.annotations.Nullable;
 
 /** Describes the group for the page, the command and the alerts. */
 public final class GroupDescriber {
@@ -63,19 +65,26 @@ public final class GroupDescriber {
             warnings.add(
                 "Several members are in %s, so the group does not survive the loss of that region."
                     .formatted(it)));
+    warnings.addAll(differences(view, Heartbeat.Installation::digests));
+    warnings.addAll(differences(view, Heartbeat.Installation::sharedDigests));
+    view.state().memberIds().forEach(it -> warnings.addAll(view.health(it).warnings()));
+    return warnings;
+  }
+
+  private static List<String> differences(
+      GroupView view, Function<Heartbeat.Installation, @Nullable Map<String, String>> compared) {
     List<Map<String, String>> digests =
-        view.heartbeats().values().stream().map(it -> it.installation().digests()).toList();
-    digests.stream()
+        view.heartbeats().values().stream()
+            .flatMap(it -> Stream.ofNullable(compared.apply(it.installation())))
+            .toList();
+    return digests.stream()
         .flatMap(it -> it.keySet().stream())
         .distinct()
         .sorted()
         .filter(
             name -> digests.stream().map(it -> it.getOrDefault(name, "")).distinct().count() > 1)
-        .forEach(name ->
-            warnings.add(
-                name + " differs between the members. Set the same value on all of them."));
-    view.state().memberIds().forEach(it -> warnings.addAll(view.health(it).warnings()));
-    return warnings;
+        .map(name -> name + " differs between the members. Set the same value on all of them.")
+        .toList();
   }
 
   private static GroupMemberStatus describe(Member member, Protection protection) {

@@ -51,8 +51,15 @@ public record Heartbeat(
 
   /**
    * @param digests by setting, for those that must be equal on all members
+   * @param sharedDigests likewise for further settings; null from release 0.2.0, which would report
+   *     unknown digests as differences
    */
-  public record Installation(String version, Map<String, String> digests) {}
+  public record Installation(
+      String version, Map<String, String> digests, @Nullable Map<String, String> sharedDigests) {
+    public Installation(String version, Map<String, String> digests) {
+      this(version, digests, null);
+    }
+  }
 
   /**
    * @param primaries the number of monitored primaries in each region

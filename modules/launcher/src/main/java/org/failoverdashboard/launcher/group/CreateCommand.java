@@ -44,7 +44,7 @@ final class CreateCommand extends EnrollCommand {
   }
 
   @Override
-  void enroll(DashboardServerSettings settings, CommandContext context)
+  CommandContext enroll(DashboardServerSettings settings, CommandContext context)
       throws IOException, SQLException {
     IntConsumer load = port -> GroupTransfer.migrate(port, settings, context);
     ControlDatabaseUpgrade.run(settings, context, BinaryCache.of(ProcessUser.detect()));
@@ -61,6 +61,7 @@ final class CreateCommand extends EnrollCommand {
         .print(
             "This host is the first member. The group is protected once two more have joined.\n"
                 + GroupCommand.invitation(token));
+    return context;
   }
 
   private Enrollment enrollment(DashboardServerSettings settings, CommandContext context) {

@@ -32,7 +32,8 @@ abstract class EnrollCommand implements LauncherCommand {
   /** Throws if the command cannot succeed, and changes nothing. */
   abstract void check(DashboardServerSettings settings, CommandContext context) throws IOException;
 
-  abstract void enroll(DashboardServerSettings settings, CommandContext context)
+  /** Returns the context with which the member starts. */
+  abstract CommandContext enroll(DashboardServerSettings settings, CommandContext context)
       throws IOException, SQLException, InterruptedException;
 
   @Override
@@ -53,9 +54,9 @@ abstract class EnrollCommand implements LauncherCommand {
             settings.directory(),
             "Failover Dashboard",
             () -> DashboardServer.checkPrerequisites(settings));
-        enroll(settings, context);
+        CommandContext enrolled = enroll(settings, context);
         if (!noStart) {
-          StartCommand.runLocked(dataOption, context);
+          StartCommand.runLocked(dataOption, enrolled);
         }
       }
     } catch (IOException | SQLException e) {

@@ -2,6 +2,8 @@ package org.failoverdashboard.launcher.group;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import org.failoverdashboard.common.network.LocalAddress;
 import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.group.Enrollment;
@@ -9,8 +11,10 @@ import org.failoverdashboard.group.GroupFiles;
 import org.failoverdashboard.group.JoinToken;
 import org.failoverdashboard.group.database.InstalledPostgres;
 import org.failoverdashboard.launcher.CommandContext;
+import org.failoverdashboard.launcher.GroupSettings;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.MemberInstance;
+import org.failoverdashboard.launcher.StartCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -36,10 +40,19 @@ final class JoinCommand extends EnrollCommand {
   }
 
   @Override
-  void enroll(DashboardServerSettings settings, CommandContext context)
+  CommandContext enroll(DashboardServerSettings settings, CommandContext context)
       throws IOException, InterruptedException {
     Enrollment enrollment = enrollment(settings, context);
-    enrollment.join(JoinToken.parse(token), MemberInstance.installationOf(settings));
+    AtomicReference<CommandContext> joined = new AtomicReference<>(context);
+    enrollment.join(
+        JoinToken.parse(token),
+        MemberInstance.installationOf(settings),
+        received -> {
+          CommandContext adopted = GroupSettings.adopt(received, settings.directory(), context);
+          joined.set(adopted);
+          return MemberInstance.installationOf(
+              StartCommand.settings(settings.directory(), adopted));
+        });
     context
         .console()
         .print(
@@ -48,6 +61,7 @@ final class JoinCommand extends EnrollCommand {
             Run failover setup again for each existing cluster, so that its servers admit this host.\
             """
                 .formatted(enrollment.name(), enrollment.address()));
+    return Objects.requireNonNull(joined.get());
   }
 
   private Enrollment enrollment(DashboardServerSettings settings, CommandContext context) {

@@ -1,11 +1,14 @@
 package org.failoverdashboard.launcher.group;
 
 import java.io.IOException;
+import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.network.BoundedHttpClient;
 import org.failoverdashboard.embedded.DashboardServerSettings;
 import org.failoverdashboard.embedded.Platform;
 import org.failoverdashboard.launcher.CommandContext;
@@ -16,6 +19,7 @@ import org.failoverdashboard.launcher.LauncherException;
 final class PackagedService {
   static final String COMMAND = "/usr/bin/failover";
   private static final String NAME = "failover-dashboard";
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
   private static final Path HOME = Path.of("/usr/lib", NAME);
 
   private PackagedService() {}
@@ -47,9 +51,29 @@ final class PackagedService {
     if (!systemctl("enable", "--quiet", "--now")) {
       throw new LauncherException("The service did not start. See journalctl -u " + NAME + ".");
     }
+    context.console().print("Waiting for the service ...");
     context
         .console()
-        .print("The service is starting. Check the members with: sudo ./failover group status");
+        .print(
+            (context.await(START_TIMEOUT, Duration.ofSeconds(1), () -> isReady(context))
+                    ? "The service is ready."
+                    : "The service is not ready yet. See journalctl -u " + NAME + ".")
+                + " Check the members with: sudo ./failover group status");
+  }
+
+  private static boolean isReady(CommandContext context) {
+    try (BoundedHttpClient client = BoundedHttpClient.create()) {
+      HttpRequest request =
+          HttpRequest.newBuilder(context.http().resolve("/health/ready"))
+              .timeout(Duration.ofSeconds(5))
+              .build();
+      return client.sendDiscardingBody(request).statusCode() == 200;
+    } catch (IOException _) {
+      return false;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   private static boolean systemctl(String... arguments) throws IOException, InterruptedException {

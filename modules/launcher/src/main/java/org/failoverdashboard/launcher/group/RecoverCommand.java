@@ -61,7 +61,7 @@ final class RecoverCommand extends EnrollCommand {
   }
 
   @Override
-  void enroll(DashboardServerSettings settings, CommandContext context)
+  CommandContext enroll(DashboardServerSettings settings, CommandContext context)
       throws IOException, SQLException, InterruptedException {
     GroupFiles files = GroupFiles.in(settings.directory());
     String configured = MemberInstance.configuredPostgres(context);
@@ -93,5 +93,6 @@ final class RecoverCommand extends EnrollCommand {
         .print(
             "This host is the only member of a new group. Every cluster is paused: check each one, then resume it.\n"
                 + GroupCommand.invitation(token));
+    return context;
   }
 }

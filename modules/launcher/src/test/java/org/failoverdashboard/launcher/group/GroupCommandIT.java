@@ -57,13 +57,17 @@ class GroupCommandIT extends LauncherHosts {
     stop("a");
 
     String token = createGroup();
+    settings.put("FAILOVER_PUBLIC_URL", "https://failover.example.com");
     start("a", "start");
+    settings.clear();
     awaitResponse("a", "/api/v1/group", "has 1 of 3");
     assertThat(run("a", 3, "group status --check")).contains("Not yet protected");
     start("b", "group join " + token + identity("b"));
     start("c", "group join " + token + identity("c"));
     awaitResponse("c", "/api/v1/group", "\"tolerant\":true");
     awaitResponse("b", "/api/v1/status", "HEALTHY");
+    awaitResponse("b", "/api/v1/checklist", "Notifications link to the dashboard");
+    assertThat(run("b", 0, "group status")).doesNotContain("differs");
     Eventually.holds(
         "the monitored primaries",
         () ->
