@@ -77,6 +77,24 @@ class ChartAnnotationsTest {
   }
 
   @Test
+  void drillIsOneSwitchoverWithoutAMarkForItsDowntime() {
+    List<ChartAnnotation> annotations =
+        ChartAnnotations.of(
+            List.of(
+                events.phaseEvent(
+                    incident,
+                    IncidentPhase.ORDERED,
+                    0,
+                    Map.of("kind", "DRILL", "primary", "orders-us")),
+                stateChangeEvent(1, "DOWN"),
+                events.phaseEvent(
+                    incident, IncidentPhase.PROMOTED, 1_500, Map.of("node", "orders-eu")),
+                stateChangeEvent(5, "STREAMING")));
+
+    assertThat(annotations).extracting(ChartAnnotation::kind).containsExactly(Kind.SWITCHOVER);
+  }
+
+  @Test
   void pauseAnnotationIncludesActorAndReason() {
     DomainEvent pauseEvent =
         new DomainEvent(
