@@ -300,6 +300,7 @@ public final class SupervisedCluster {
                       supervisorContext.emitter()));
       incident = open.withLeadership(supervisorContext.leadership()::leading);
     }
+    open.observeLeadership();
     return open;
   }
 

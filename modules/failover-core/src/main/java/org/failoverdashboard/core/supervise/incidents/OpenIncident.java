@@ -49,6 +49,10 @@ public final class OpenIncident {
   private boolean closesLocally;
   private boolean relapse;
   private BooleanSupplier leading = () -> true;
+  private boolean awaitsLeadership;
+
+  /** Has the incident's age at the takeover, if another instance or none led when it began. */
+  private Map<String, Object> takeover = Map.of();
 
   /**
    * @param primary the suspected node's name; empty if there is no primary
@@ -211,8 +215,18 @@ public final class OpenIncident {
     return payload;
   }
 
+  /** Notes when this instance becomes the leader, because the failover had to wait for that. */
+  public void observeLeadership() {
+    boolean isLeading = leading.getAsBoolean();
+    if (isLeading && awaitsLeadership) {
+      takeover = withOutage("takeover_ms", Map.of());
+    }
+    awaitsLeadership = !isLeading;
+  }
+
   public void confirmed(Decision decision, String evidence) {
     Map<String, Object> payload = DecisionPayload.of(decision);
+    payload.putAll(takeover);
     payload.put("evidence", evidence);
     phase(IncidentPhase.CONFIRMED, Actor.rule(decision.rule()), decision.reason(), payload);
   }
