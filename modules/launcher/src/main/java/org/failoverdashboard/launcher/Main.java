@@ -38,6 +38,7 @@ public final class Main {
                   EmergencyFailoverCommand.class,
                   ServeCommand.class,
                   ServicesCommand.class,
+                  PasswordsCommand.class,
                   BackupCommand.class,
                   RestoreCommand.class,
                   VerifyHistoryCommand.class,

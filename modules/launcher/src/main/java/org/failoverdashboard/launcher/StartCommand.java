@@ -135,11 +135,9 @@ public final class StartCommand implements LauncherCommand {
                 ready ? "is ready" : "runs",
                 dashboardServer.uri(),
                 commandContext.httpsUri(),
-                logsToJournal ? "in secrets.properties" : dashboardServer.adminPassword(),
+                logsToJournal ? "from sudo failover passwords" : dashboardServer.adminPassword(),
                 commandContext.httpsUri(),
-                logsToJournal
-                    ? "as set in FAILOVER_METRICS_PASSWORD"
-                    : dashboardServer.metricsPassword(),
+                logsToJournal ? "from sudo failover passwords" : dashboardServer.metricsPassword(),
                 resolveRealPath(dataDir),
                 dataOption.directory != null ? " --data " + resolveRealPath(dataDir) : ""));
   }

@@ -144,6 +144,7 @@ public final class PermissionTable {
         "GET /clusters",
         "GET /readiness",
         "GET /readiness/regions",
+        "GET /checklist",
         "GET /alerts",
         "GET /alerting/channels",
         "GET /alerting/routes",

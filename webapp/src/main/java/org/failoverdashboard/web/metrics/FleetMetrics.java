@@ -5,12 +5,15 @@ import jakarta.enterprise.context.Initialized;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.TransactionPhase;
 import jakarta.inject.Inject;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -20,6 +23,7 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.jspecify.annotations.Nullable;
 
 /** Exports fleet-wide metrics for nodes, clusters, incidents and dependencies. */
 @ApplicationScoped
@@ -32,6 +36,13 @@ public class FleetMetrics {
   @Inject private RedisHealth redis;
   @Inject private InstanceLoad load;
   @Inject private IncidentService incidentService;
+  @Inject private Time time;
+  private volatile @Nullable Instant lastScrapeAt;
+
+  /** Returns when the metrics of this instance were last read. */
+  public Optional<Instant> lastScrape() {
+    return Optional.ofNullable(lastScrapeAt);
+  }
 
   void register(@Observes @Initialized(ApplicationScoped.class) Object start) {
     var gauges = Metrics.gauges(registry, live);
@@ -73,7 +84,11 @@ public class FleetMetrics {
     gauges.add(
         "failover_instance_overloaded",
         "1 if this instance lacks CPU time for its probes, otherwise 0",
-        _ -> load.isOverloaded() ? 1 : 0);
+        _ -> {
+          // Liberty serves /metrics itself, so only a gauge notices a scrape.
+          lastScrapeAt = time.now();
+          return load.isOverloaded() ? 1 : 0;
+        });
     registerDependencyGauge(
         "control-database", () -> database.status().state() == ControlDatabase.State.READY);
     registerDependencyGauge("redis", redis::available);

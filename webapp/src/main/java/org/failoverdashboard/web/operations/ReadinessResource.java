@@ -14,30 +14,22 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.SettingComparison;
 import org.failoverdashboard.core.api.WalRemovalForecast;
 import org.failoverdashboard.failover.api.ClusterAssessment;
-import org.failoverdashboard.failover.api.FailoverPrediction;
-import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.PredictionService;
-import org.failoverdashboard.failover.api.PredictionService.ScopedAssessment;
 import org.failoverdashboard.failover.api.ReadinessService;
-import org.failoverdashboard.failover.api.RegionComponents;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentService;
-import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.operations.ExplainResource.ExplanationItem;
 import org.jspecify.annotations.Nullable;
@@ -53,9 +45,7 @@ public class ReadinessResource {
   @Inject private Caller caller;
   @Inject private PredictionService predictionService;
   @Inject private IncidentService incidentService;
-  @Inject private InstanceRegistry instances;
-  @Inject private LiveClusterViews live;
-  @Inject private Time time;
+  @Inject private ReadinessDetails details;
 
   /**
    * The readiness of one cluster.
@@ -162,61 +152,7 @@ public class ReadinessResource {
     } else if (now) {
       readinessService.checkServers(cluster.id());
     }
-    ScopedAssessment scoped = predictionService.assessByScope(cluster.id());
-    ClusterAssessment assessment =
-        withReplayProgress(cluster, scoped.assessment(), incidentService.running());
-    FailoverPrediction prediction = assessment.explanation();
-    List<Incident> incidents =
-        incidentService.recent(ExplainResource.MAX_INCIDENTS).stream()
-            .filter(it -> it.cluster().equals(name))
-            .toList();
-    List<WalRemovalForecast> walRemoval =
-        live.cluster(name)
-            .map(view -> WalRemovalForecast.of(view, assessment.readiness(), time.now()))
-            .orElse(List.of());
-    return ReadinessItem.from(
-        cluster,
-        assessment,
-        prediction == null ? null : ExplainResource.toItem(prediction, incidents),
-        prediction == null ? List.of() : coverage(cluster, scoped, incidents),
-        incidents,
-        walRemoval,
-        readinessService.settings(cluster.id()).orElse(null));
-  }
-
-  /**
-   * Only the leader instance knows that its failover runs. The others would judge the detached
-   * standbys as if none did.
-   */
-  private ClusterAssessment withReplayProgress(
-      Cluster cluster, ClusterAssessment assessment, List<Incident> openIncidents) {
-    return openIncidents.stream()
-        .filter(it -> it.cluster().equals(cluster.name()))
-        .flatMap(it -> it.replayProgress(time.now()).stream())
-        .findFirst()
-        .map(progress ->
-            new FailoverVerdict(
-                FailoverVerdict.FailoverState.IN_PROGRESS,
-                "The promotion waits for replay: " + progress + "."))
-        .map(verdict -> new ClusterAssessment(verdict, assessment.readiness(), null))
-        .orElse(assessment);
-  }
-
-  private List<FailureCoverage> coverage(
-      Cluster cluster, ScopedAssessment scoped, List<Incident> incidents) {
-    FailoverVerdict verdict = scoped.assessment().verdict();
-    String primaryRegion =
-        Optional.ofNullable(cluster.primary()).flatMap(cluster::node).map(Node::region).orElse("");
-    RegionComponents components =
-        RegionComponents.of(
-            primaryRegion,
-            instances.all(),
-            predictionService.losesControlDatabase(primaryRegion),
-            Optional.empty());
-    return scoped.predictions().entrySet().stream()
-        .map(it ->
-            FailureCoverage.assess(it.getKey(), it.getValue(), verdict, components, incidents))
-        .toList();
+    return details.of(cluster, details.recentIncidents());
   }
 
   @GET
@@ -234,7 +170,7 @@ public class ReadinessResource {
             .map(cluster ->
                 ReadinessItem.from(
                     cluster,
-                    withReplayProgress(
+                    details.withReplayProgress(
                         cluster,
                         assessments.getOrDefault(cluster.id(), ClusterAssessment.PENDING),
                         openIncidents),

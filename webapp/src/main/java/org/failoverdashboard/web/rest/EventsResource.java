@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "History")
 @ApplicationScoped
 public class EventsResource {
-  private static final Set<String> BUILT_IN_STREAMS = Set.of("system", "access", "retention");
+  private static final Set<String> BUILT_IN_STREAMS =
+      Set.of("system", "access", "retention", EventLog.BACKUP_STREAM);
   private static final String REGION_PREFIX = "region:";
 
   @Inject private EventLog log;

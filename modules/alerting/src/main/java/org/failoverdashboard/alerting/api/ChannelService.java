@@ -29,6 +29,9 @@ public interface ChannelService {
   /** Sends a test notification and waits for the response. */
   ChannelTestResult test(String name, Actor actor);
 
+  /** Returns the channels whose current address has accepted no notification yet. */
+  List<String> untested();
+
   List<AlertRoute> routes();
 
   /** Replaces all routes. */

@@ -41,7 +41,8 @@ final class ChannelRows {
       values (?, ?, ?, ?, ?, ?)
       on conflict (name) do update
         set type = excluded.type, shown = excluded.shown, sealed_target = excluded.sealed_target,
-            failures = 0, trouble = null, next_try_at = null, busy_until = null\
+            failures = 0, trouble = null, next_try_at = null, busy_until = null,
+            untested_since = excluded.created_at\
       """;
 
   private static final String RECORD_DELIVERY_SQL =
@@ -64,6 +65,12 @@ final class ChannelRows {
 
   private static final String RESET_FAILURES_SQL =
       "update alert_channel set failures = 0, trouble = ?, next_try_at = null where id = ?";
+
+  private static final String UNTESTED_SQL =
+      """
+      select name from alert_channel
+       where untested_since is not null and coalesce(told_at < untested_since, true) order by name\
+      """;
 
   private static final String CLEAR_DELIVERIES_SQL =
       """
@@ -106,6 +113,14 @@ final class ChannelRows {
   /** Returns the channel names in the order of {@link #findAll}. */
   List<String> names(Connection connection) throws SQLException {
     return findAll(connection).stream().map(NotificationChannel::name).toList();
+  }
+
+  List<String> untested(Connection connection) throws SQLException {
+    return Sql.list(connection, UNTESTED_SQL, row -> row.getString(1));
+  }
+
+  void markTested(Connection connection, UUID channel) throws SQLException {
+    Sql.update(connection, "update alert_channel set untested_since = null where id = ?", channel);
   }
 
   Optional<NotificationChannel> find(Connection connection, String name) throws SQLException {

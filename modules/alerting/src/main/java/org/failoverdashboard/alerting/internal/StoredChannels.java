@@ -184,6 +184,11 @@ final class StoredChannels implements ChannelService {
   }
 
   @Override
+  public List<String> untested() {
+    return transactions.run(rows::untested);
+  }
+
+  @Override
   public ChannelTestResult test(String name, Actor actor) {
     UUID channelId =
         transactions.run(connection ->
@@ -225,6 +230,7 @@ final class StoredChannels implements ChannelService {
         case DeliveryResult.Delivered(String message, String rejectedRecipients) -> {
           transactions.run(connection -> {
             rows.resetFailures(connection, channelId, rejectedRecipients);
+            rows.markTested(connection, channelId);
             return channelId;
           });
           yield new ChannelTestResult(true, message);

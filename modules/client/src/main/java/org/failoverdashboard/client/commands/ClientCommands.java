@@ -9,6 +9,7 @@ public final class ClientCommands {
           SetupCommand.class,
           ReleaseCommand.class,
           HaproxyCommand.class,
+          CheckCommand.class,
           ListCommand.class,
           ShowCommand.class,
           ReadinessCommand.class,
@@ -36,6 +37,7 @@ public final class ClientCommands {
           WaitCommand.class,
           PolicyCommand.class,
           InventoryCommand.class,
+          CreateKeyCommand.class,
           StatusCommand.class);
 
   private ClientCommands() {}

@@ -117,7 +117,7 @@ public enum Setting {
   SECRET_KEY(KEY, "<generated>", "Encryption key"),
   SECRET_KEY_PREVIOUS(KEY, "", "Previous encryption key, during a rotation"),
   ADMIN_PASSWORD(SECRET, "<generated>", "Password of `admin`"),
-  METRICS_PASSWORD(SECRET, "<generated>", "Password of `metrics`; a service does not print it"),
+  METRICS_PASSWORD(SECRET, "<generated>", "Password of `metrics`"),
   ADMIN_CENTER_PASSWORD(SECRET, "", "Enables the Admin Center"),
   SESSION_IDLE(duration("PT15M", "PT12H"), "PT2H", "Idle timeout of sessions"),
   TEMPORARY_PASSWORD_LIFETIME(

@@ -26,6 +26,9 @@ public interface ReadinessService {
   /** Returns the ids of all checks. */
   List<String> checks();
 
+  /** Returns whether any node had WAL archiving configured at the last check. */
+  boolean archives(ClusterId cluster);
+
   /** Compares the settings of the last check; empty unless it read the primary and a standby. */
   Optional<SettingComparison> settings(ClusterId cluster);
 }

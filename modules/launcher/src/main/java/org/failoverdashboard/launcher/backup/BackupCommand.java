@@ -4,10 +4,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.failoverdashboard.client.OnOff;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.embedded.ControlDatabaseHandle;
+import org.failoverdashboard.embedded.Platform;
+import org.failoverdashboard.history.api.StandaloneHistory;
+import org.failoverdashboard.history.api.events.EventLog;
 import org.failoverdashboard.history.api.playback.InventoryVerification;
 import org.failoverdashboard.history.api.playback.InventoryVerification.Difference;
 import org.failoverdashboard.launcher.CliConsole;
@@ -61,6 +72,9 @@ public final class BackupCommand implements LauncherCommand {
               : null;
       renameBackup(unverifiedFile, backupFile);
       console.print(summary(backupFile, manifest, verification));
+      if (verification != null) {
+        record(control, backupFile, commandContext);
+      }
     }
   }
 
@@ -70,6 +84,30 @@ public final class BackupCommand implements LauncherCommand {
       return new BackupWriter(control.dataSource()).write(backupFile, commandContext.time().now());
     } catch (SQLException | IOException e) {
       throw new LauncherException("The backup cannot be written: " + e.getMessage(), e);
+    }
+  }
+
+  /** Lets {@code failover check} verify the schedule. The backup is valid without this event. */
+  private static void record(ControlDatabaseHandle control, Path file, CommandContext context) {
+    Time time = context.time();
+    DomainEvent event =
+        new DomainEvent(
+            new UuidV7(time, new SecureRandom()).next(),
+            EventLog.BACKUP_STREAM,
+            "system.backup_verified",
+            time.now(),
+            Actor.person("./failover backup"),
+            null,
+            "A backup was written to %s on %s, and verified".formatted(file, Platform.hostName()),
+            Map.of("file", file.toString()));
+    try {
+      new StandaloneHistory(control.dataSource(), "backup", time).append(List.of(event));
+    } catch (SQLException e) {
+      context
+          .console()
+          .print(
+              "WARNING: The backup is complete, but the history does not list it: "
+                  + Sql.errorSummary(e));
     }
   }
 

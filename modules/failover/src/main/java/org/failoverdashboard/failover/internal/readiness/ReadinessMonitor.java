@@ -443,7 +443,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         .flatMap(it -> SettingComparator.compare(it.cluster(), it.acts().servers()));
   }
 
-  /** Returns whether any node had WAL archiving configured at the last check. */
+  @Override
   public boolean archives(ClusterId cluster) {
     return lastInspections(cluster).stream().anyMatch(ServerInspection::archives);
   }

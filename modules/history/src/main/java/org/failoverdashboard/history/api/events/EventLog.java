@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 public interface EventLog {
   int MAX_PAGE_SIZE = 500;
 
+  /** Has one event for each verified backup. */
+  String BACKUP_STREAM = "backups";
+
   /**
    * Returns a page of events, newest first.
    *

@@ -1,0 +1,94 @@
+package org.failoverdashboard.web.operations;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.util.List;
+import java.util.Optional;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.FailoverVerdict;
+import org.failoverdashboard.core.api.WalRemovalForecast;
+import org.failoverdashboard.failover.api.ClusterAssessment;
+import org.failoverdashboard.failover.api.FailoverPrediction;
+import org.failoverdashboard.failover.api.InstanceRegistry;
+import org.failoverdashboard.failover.api.PredictionService;
+import org.failoverdashboard.failover.api.PredictionService.ScopedAssessment;
+import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.failover.api.RegionComponents;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.web.operations.ReadinessResource.ReadinessItem;
+
+/** Assembles the readiness of one cluster, with its prediction for each kind of failure. */
+@ApplicationScoped
+public class ReadinessDetails {
+  @Inject private ReadinessService readinessService;
+  @Inject private PredictionService predictionService;
+  @Inject private IncidentService incidentService;
+  @Inject private InstanceRegistry instances;
+  @Inject private LiveClusterViews live;
+  @Inject private Time time;
+
+  /** Returns the incidents of all clusters from which outages are estimated. */
+  public List<Incident> recentIncidents() {
+    return incidentService.recent(ExplainResource.MAX_INCIDENTS);
+  }
+
+  public ReadinessItem of(Cluster cluster, List<Incident> recentIncidents) {
+    ScopedAssessment scoped = predictionService.assessByScope(cluster.id());
+    ClusterAssessment assessment =
+        withReplayProgress(cluster, scoped.assessment(), incidentService.running());
+    FailoverPrediction prediction = assessment.explanation();
+    List<Incident> incidents =
+        recentIncidents.stream().filter(it -> it.cluster().equals(cluster.name())).toList();
+    List<WalRemovalForecast> walRemoval =
+        live.cluster(cluster.name())
+            .map(view -> WalRemovalForecast.of(view, assessment.readiness(), time.now()))
+            .orElse(List.of());
+    return ReadinessItem.from(
+        cluster,
+        assessment,
+        prediction == null ? null : ExplainResource.toItem(prediction, incidents),
+        prediction == null ? List.of() : coverage(cluster, scoped, incidents),
+        incidents,
+        walRemoval,
+        readinessService.settings(cluster.id()).orElse(null));
+  }
+
+  /**
+   * Only the leader instance knows that its failover runs. The others would judge the detached
+   * standbys as if none did.
+   */
+  ClusterAssessment withReplayProgress(
+      Cluster cluster, ClusterAssessment assessment, List<Incident> openIncidents) {
+    return openIncidents.stream()
+        .filter(it -> it.cluster().equals(cluster.name()))
+        .flatMap(it -> it.replayProgress(time.now()).stream())
+        .findFirst()
+        .map(progress ->
+            new FailoverVerdict(
+                FailoverVerdict.FailoverState.IN_PROGRESS,
+                "The promotion waits for replay: " + progress + "."))
+        .map(verdict -> new ClusterAssessment(verdict, assessment.readiness(), null))
+        .orElse(assessment);
+  }
+
+  private List<FailureCoverage> coverage(
+      Cluster cluster, ScopedAssessment scoped, List<Incident> incidents) {
+    FailoverVerdict verdict = scoped.assessment().verdict();
+    String primaryRegion =
+        Optional.ofNullable(cluster.primary()).flatMap(cluster::node).map(Node::region).orElse("");
+    RegionComponents components =
+        RegionComponents.of(
+            primaryRegion,
+            instances.all(),
+            predictionService.losesControlDatabase(primaryRegion),
+            Optional.empty());
+    return scoped.predictions().entrySet().stream()
+        .map(it ->
+            FailureCoverage.assess(it.getKey(), it.getValue(), verdict, components, incidents))
+        .toList();
+  }
+}
