@@ -55,6 +55,7 @@ final class SetupIT {
       grantsNothingToOtherUsers(setupCommand);
       continuesAfterAPrintedScript(setupCommand);
       secondRunChangesNothing(setupCommand);
+      checkReportsDriftAndTheLinesToKeep();
       keyRunsOnlyTheHostScript();
       reportsAndRepairsBrokenHosts();
       provesTheSudoRule();
@@ -76,6 +77,11 @@ final class SetupIT {
         .contains("--restart on or --restart off");
     assertThat(runCli(3, "setup 10.77.0.4 --name crm --region dc1 --yes"))
         .contains("listen_addresses = 'localhost'");
+    // SSH still works, but the dashboard's connection does not.
+    hosts.asRoot(3, "ip rule add sport 5432 prohibit");
+    assertThat(runCli(1, setupCommand))
+        .contains("Failover Dashboard cannot connect to 10.77.0.3:5432", "Nothing was changed");
+    hosts.asRoot(3, "ip rule del sport 5432 prohibit");
     assertThat(fileListing()).isEqualTo(before);
     assertThat(hosts.psql(1, "SELECT rolname FROM pg_roles;")).doesNotContain("failover");
   }
@@ -135,7 +141,25 @@ final class SetupIT {
     String roles = "SELECT xmin, rolname FROM pg_authid ORDER BY oid;";
     String before = fileListing() + hosts.psql(1, roles);
     assertThat(runCli(0, setupCommand)).contains("Nothing to change.");
+    assertThat(runCli(0, "setup 10.77.0.1 --check")).contains("Nothing to change.");
     assertThat(fileListing() + hosts.psql(1, roles)).isEqualTo(before);
+    assertThat(runCli(3, "check"))
+        .contains("billing/drill:", "notifications:")
+        .doesNotContain("billing/clients");
+  }
+
+  private void checkReportsDriftAndTheLinesToKeep() throws IOException {
+    String original = hosts.asRoot(2, "cat " + HBA_FILE);
+    hosts.asRoot(2, "sed -i.kept '/^# BEGIN failover/,/^# END/d' " + HBA_FILE);
+    String before = fileListing();
+    String output = runCli(3, "setup 10.77.0.1 --check");
+    assertThat(output)
+        .contains("Configure billing-2", "failover-host-5432", "restrict,command=")
+        .contains(original.lines().filter(line -> line.contains("failover")).toList())
+        .doesNotContain("Configure billing-1", "copied");
+    assertThat(fileListing()).isEqualTo(before);
+    runCli(0, "setup 10.77.0.1 --dry-run");
+    hosts.asRoot(2, "cd /etc/postgresql/*/main; mv pg_hba.conf.kept pg_hba.conf");
   }
 
   private void keyRunsOnlyTheHostScript() throws IOException {

@@ -87,7 +87,7 @@ final class ClientRouteSetup {
       session.printMessage(
           "\nThis is the complete haproxy.cfg, as 'failover haproxy' prints it:\n\n"
               + session.api().get("/haproxy", "text/plain")
-              + "\nInstall it, reload HAProxy, and connect the applications of %s to its port %s.\n"
+              + "\nInstall it, for example with 'failover haproxy --install HOSTS', and connect the applications of %s to its port %s.\n"
                   .formatted(cluster, status(session, cluster).path("haproxy_port").asText())
               + "If HAProxy reaches Failover Dashboard at other addresses, as with containers, use 'failover haproxy --agents'.\n");
     } catch (ApiException refusal) {

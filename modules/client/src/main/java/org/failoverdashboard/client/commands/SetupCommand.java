@@ -61,7 +61,7 @@ final class SetupCommand extends ClientCommand {
   protected ExitStatus run(ClientSession session) {
     route.validate();
     Terminal terminal = session.terminal();
-    boolean attended = terminal.interactive() && !confirmation.yes;
+    boolean attended = terminal.interactive() && !confirmation.yes && !options.isCheck();
     // With JSON output, only the final result goes to standard output.
     SetupJobs jobs =
         new SetupJobs(
@@ -73,10 +73,15 @@ final class SetupCommand extends ClientCommand {
                     false)
                 : session);
     SetupPlan hostPlan =
-        inspectHosts(session, () -> new SetupPlanner(session, options, attended).plan(jobs));
+        inspectHosts(
+            session, () -> plan(session, new SetupPlanner(session, options, attended), jobs));
     SetupPlan firstPart = hostPlan.followedBy(route.portSteps(session, hostPlan.cluster()));
     List<PlanStep> lastSteps = route.addressSteps(session, hostPlan.cluster());
     SetupPlan plan = firstPart.followedBy(lastSteps);
+    if (options.isCheck()) {
+      session.printResult(plan.toJson(), plan + plan.describeLinesToKeep());
+      return plan.steps().isEmpty() ? ExitStatus.OK : ExitStatus.REFUSED;
+    }
     if (confirmation.dryRun || print != null) {
       session.printResult(plan.toJson(), plan + "\n\nNothing was changed.");
       if (print != null && !confirmation.dryRun) {
@@ -106,6 +111,18 @@ final class SetupCommand extends ClientCommand {
     route.askForAddress(session, plan.cluster(), attended && !plan.steps().isEmpty());
     session.printResult(readiness, ReadinessCommand.describeCluster(readiness));
     return admitted && isProtected(readiness) ? ExitStatus.OK : ExitStatus.REFUSED;
+  }
+
+  /** A preview only warns, because a firewall may be opened before the real run. */
+  private SetupPlan plan(ClientSession session, SetupPlanner planner, SetupJobs jobs) {
+    List<String> problems = planner.connectionProblems();
+    if (confirmation.dryRun || print != null || options.isCheck()) {
+      problems.forEach(problem -> session.printMessage("Warning: " + problem));
+    } else if (!problems.isEmpty() && !planner.connectionProblems().isEmpty()) {
+      // The second attempt rules out a busy moment.
+      throw ClientException.failed(String.join("\n", problems));
+    }
+    return planner.plan(jobs);
   }
 
   static <T> T inspectHosts(ClientSession session, Supplier<T> planner) {

@@ -35,6 +35,7 @@ final class ClusterFinder {
   private final Map<HostPort, HostReport> reportsByAddress = new HashMap<>();
   private final Map<String, String> addressOverrides = new HashMap<>();
   private final Map<String, String> proposedNames = new HashMap<>();
+  private final Map<HostPort, HostPort> namedAddresses = new HashMap<>();
   private final ServerAddress server;
 
   ClusterFinder(OperatorSsh ssh, SetupOptions options, ServerAddress server, JsonNode inventory) {
@@ -126,7 +127,7 @@ final class ClusterFinder {
     registeredCluster =
         findByAddress(
             discoverMembers("node", start).stream()
-                .flatMap(it -> Stream.of(it.address(), it.replicationAddress()))
+                .flatMap(ClusterFinder::knownAddresses)
                 .toList());
     if (registeredCluster.isEmpty()) {
       String clusterName = newName.get();
@@ -145,6 +146,13 @@ final class ClusterFinder {
       members.add(member(unusedNodeName(clusterName, start, members), start, start, false));
     }
     return layout(clusterName, registeredCluster.get(), members);
+  }
+
+  /** An earlier setup may have registered a named node by its IP address. */
+  private static Stream<HostPort> knownAddresses(Member member) {
+    return Stream.concat(
+        Stream.of(member.address(), member.replicationAddress()),
+        member.ipAddresses().stream().map(ip -> new HostPort(ip, member.address().port())));
   }
 
   private ClusterLayout withNewStandby(String name, HostPort address, Optional<JsonNode> owner) {
@@ -238,8 +246,17 @@ final class ClusterFinder {
                   "Specify its address under addresses: ",
                   "If the address is wrong, use --addresses "));
     }
+    List<NodeForm> nodes = Objects.requireNonNull(discovered.cluster().nodes());
+    // The database hosts may be unable to resolve the names, unless they already stream by name.
+    boolean streamsByName =
+        nodes.stream()
+            .filter(node -> "primary".equals(node.role()))
+            .noneMatch(node ->
+                ServerAddress.isIpAddress(
+                    Objects.requireNonNullElse(
+                        node.replicationHost(), String.valueOf(node.host()))));
     List<Member> members = new ArrayList<>();
-    for (NodeForm node : Objects.requireNonNull(discovered.cluster().nodes())) {
+    for (NodeForm node : nodes) {
       HostPort address =
           new HostPort(Objects.requireNonNull(node.host()), Objects.requireNonNull(node.port()));
       HostPort replicationAddress =
@@ -248,14 +265,47 @@ final class ClusterFinder {
               Objects.requireNonNullElse(node.replicationPort(), address.port()));
       members.add(
           "primary".equals(node.role()) ? 0 : members.size(),
-          member(Objects.requireNonNull(node.name()), address, replicationAddress, false));
+          member(
+              Objects.requireNonNull(node.name()),
+              named(address),
+              streamsByName ? named(replicationAddress) : replicationAddress,
+              false));
     }
     return members;
   }
 
+  /**
+   * PostgreSQL knows its standbys only by IP address, but certificates usually list only names. An
+   * operator who starts with a name therefore gets names, where DNS and SSH know them.
+   */
+  private HostPort named(HostPort address) {
+    if (server.isIpAddress()
+        || !ServerAddress.isIpAddress(address.host())
+        || addressOverrides.containsValue(address.toString())
+        || ServerAddress.resolve(server.host()).stream().allMatch(CidrRange::isLoopback)) {
+      return address;
+    }
+    return namedAddresses.computeIfAbsent(
+        address,
+        _ ->
+            ServerAddress.nameOf(address.host())
+                .map(name -> new HostPort(name, address.port()))
+                .filter(this::canInspect)
+                .orElse(address));
+  }
+
+  private boolean canInspect(HostPort address) {
+    try {
+      inspect(address);
+      return true;
+    } catch (ClientException _) {
+      return false;
+    }
+  }
+
   private TopologyWalker.Answer queryServer(HostPort address) {
     try {
-      return inspect(address)
+      return inspect(named(address))
           .server()
           .<TopologyWalker.Answer>map(TopologyWalker.Answer.Facts::new)
           .orElseGet(() -> new TopologyWalker.Answer.QueryFailed("PostgreSQL is not running"));

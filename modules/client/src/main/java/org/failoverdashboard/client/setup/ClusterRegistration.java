@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ApiException;
@@ -101,6 +102,38 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
           e.getMessage() + "\nAdmit that address, or its range, with --dashboard-addresses.",
           e);
     }
+  }
+
+  /**
+   * Lets the instance log in with a wrong password. A server rejects that only after the network
+   * and its certificate have worked.
+   */
+  Optional<String> connectionProblem(Member member, String user) {
+    ObjectNode request =
+        JsonTrees.object()
+            .put("name", cluster.name())
+            .put("host", member.address().host())
+            .put("port", member.address().port())
+            .put("user", user)
+            .put("password", UUID.randomUUID().toString())
+            .put("region", "unknown");
+    try {
+      session.api().post("/clusters/discover", request);
+      return Optional.empty();
+    } catch (ApiException e) {
+      return String.valueOf(e.getMessage())
+          .lines()
+          .filter(line -> line.matches("(host|port) .*"))
+          .map(line -> "Failover Dashboard cannot connect to " + line.substring(5) + ".")
+          .findFirst();
+    }
+  }
+
+  void addChannel(String name, String url) {
+    String path = ApiClient.path("alerting", "channels", name);
+    session.api().put(path, JsonTrees.object().put("address", url));
+    session.printMessage(
+        session.api().post(path + "/test", JsonTrees.object()).path("said").asText());
   }
 
   Optional<JsonNode> hostAccess(Member member) {

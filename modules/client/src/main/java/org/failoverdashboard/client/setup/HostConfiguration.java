@@ -108,7 +108,10 @@ record HostConfiguration(
             : "replication";
     boolean tlsEnabled = member.report().value("ssl").equals("on");
     List<Rule> rules = new ArrayList<>();
-    rules.add(new Rule(accounts.monitoring, database, dashboardAddresses));
+    // Readiness looks for unlogged tables in every database. A user's own role gets no wider
+    // access.
+    boolean ownRole = accounts.monitoring.role().createdBySetup();
+    rules.add(new Rule(accounts.monitoring, ownRole ? "all" : database, dashboardAddresses));
     rules.add(new Rule(accounts.rewind, database, nodeAddresses));
     accounts.replicationAccounts.forEach(
         account -> rules.add(new Rule(account, replication, nodeAddresses)));

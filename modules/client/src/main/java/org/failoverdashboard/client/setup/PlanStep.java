@@ -26,7 +26,7 @@ public record PlanStep(String title, List<String> details, Runnable action) {
     }
   }
 
-  static String format(List<PlanStep> steps, List<String> warnings) {
+  public static String format(List<PlanStep> steps, List<String> warnings) {
     StringBuilder text = new StringBuilder(steps.isEmpty() ? "\nNothing to change." : "");
     for (int i = 0; i < steps.size(); i++) {
       text.append("\n").append(i + 1).append(". ").append(steps.get(i).title());

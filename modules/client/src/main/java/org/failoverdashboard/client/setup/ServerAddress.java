@@ -3,6 +3,8 @@ package org.failoverdashboard.client.setup;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,7 +30,18 @@ record ServerAddress(@Nullable String user, String host, int port) {
   }
 
   boolean isIpAddress() {
-    return host.matches("[0-9.]+");
+    return isIpAddress(host);
+  }
+
+  static boolean isIpAddress(String text) {
+    return text.matches("[0-9.]+");
+  }
+
+  /** Returns the name of an IP address, if that name leads to no other address. */
+  static Optional<String> nameOf(String ipAddress) {
+    return Optional.of(InetAddress.ofLiteral(ipAddress).getCanonicalHostName())
+        .filter(name -> !isIpAddress(name) && resolve(name).equals(List.of(ipAddress)))
+        .map(name -> name.toLowerCase(Locale.ROOT));
   }
 
   /** Returns the IP addresses of a host; none if its name is unknown. */

@@ -122,6 +122,16 @@ public final class SetupOptions {
           "A Slack, Teams, Alertmanager or webhook URL, if no notification channel exists.")
   @Nullable String alertUrl;
 
+  @Option(
+      names = "--check",
+      description =
+          "Change nothing and ask nothing. Print the lines that configuration management must keep, and exit with 3 if anything has drifted.")
+  boolean check;
+
+  public boolean isCheck() {
+    return check;
+  }
+
   void validate() {
     if (maxLossBytes != null && (maxLossBytes < 1 || durability != Durability.ASYNC)) {
       throw ClientException.usage(

@@ -1,8 +1,11 @@
 package org.failoverdashboard.client.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -10,6 +13,7 @@ import java.util.stream.Stream;
  *
  * @param nodes a table of the nodes, for display
  * @param scripts the script of each host, by node name; they contain passwords
+ * @param linesToKeep by node name; empty without {@code --check}
  * @param runningNodes those that every instance must be able to log in to afterwards
  * @param resumeHostChecks to be run after the steps, also if there are none
  */
@@ -19,6 +23,7 @@ public record SetupPlan(
     List<PlanStep> steps,
     List<String> warnings,
     Map<String, String> scripts,
+    Map<String, List<String>> linesToKeep,
     List<String> runningNodes,
     Runnable resumeHostChecks) {
   /** Runs the maintenance jobs that setup needs, and returns when they have succeeded. */
@@ -35,12 +40,28 @@ public record SetupPlan(
         Stream.concat(steps.stream(), moreSteps.stream()).toList(),
         warnings,
         scripts,
+        linesToKeep,
         runningNodes,
         resumeHostChecks);
   }
 
   public JsonNode toJson() {
-    return PlanStep.toJson(cluster, steps, warnings);
+    ObjectNode result = PlanStep.toJson(cluster, steps, warnings);
+    linesToKeep.forEach(
+        (node, lines) -> lines.forEach(result.withObjectProperty("keep").putArray(node)::add));
+    return result;
+  }
+
+  /** Lists the lines to keep, once for all nodes on which they are equal. */
+  public String describeLinesToKeep() {
+    return linesToKeep.keySet().stream()
+        .collect(
+            Collectors.groupingBy(linesToKeep::get, LinkedHashMap::new, Collectors.joining(", ")))
+        .entrySet()
+        .stream()
+        .map(it ->
+            "\n\nKeep these lines on " + it.getValue() + ".\n" + String.join("\n", it.getKey()))
+        .collect(Collectors.joining());
   }
 
   @Override

@@ -42,6 +42,7 @@ public final class SetupPlanner {
   private final List<String> warnings = new ArrayList<>();
   private final Map<Member, JsonNode> accessByMember = new LinkedHashMap<>();
   private final Map<String, String> proposedNames;
+  private final Map<String, List<String>> linesToKeep = new LinkedHashMap<>();
 
   /**
    * Inspects the cluster.
@@ -59,6 +60,16 @@ public final class SetupPlanner {
     this.cluster = finder.find(questions::askClusterName);
     this.proposedNames = finder.proposedNames();
     this.registration = new ClusterRegistration(session, cluster);
+  }
+
+  /**
+   * Returns why Failover Dashboard cannot connect to new nodes. No host needs a change for this.
+   */
+  public List<String> connectionProblems() {
+    return cluster.newMembers().stream()
+        .filter(member -> !member.needsCopy() && member.report().server().isPresent())
+        .flatMap(member -> registration.connectionProblem(member, options.user).stream())
+        .toList();
   }
 
   /** Asks the open questions, and returns the plan. */
@@ -99,6 +110,7 @@ public final class SetupPlanner {
         steps,
         warnings.stream().distinct().toList(),
         scripts,
+        linesToKeep,
         cluster.members().stream()
             .filter(it -> it.needsCopy() || it.report().server().isPresent())
             .map(Member::name)
@@ -178,8 +190,8 @@ public final class SetupPlanner {
           "No alert will be sent, because there is no notification channel. Add one with --alert-url, or under Alerts.");
     } else {
       addStep(
-          "Create the notification channel on-call",
-          () -> api.put("/alerting/channels/on-call", JsonTrees.object().put("address", url)));
+          "Create the notification channel on-call, and send a test notification",
+          () -> registration.addChannel("on-call", url));
     }
   }
 
@@ -199,7 +211,10 @@ public final class SetupPlanner {
       String host = member.address().host();
       String script = configuration.buildScript(member);
       scripts.put(member.name(), script);
-      String preview = ssh.run(host, script, "--dry-run");
+      String preview = ssh.run(host, script, options.check ? "--check" : "--dry-run");
+      if (options.check) {
+        linesToKeep.put(member.name(), ShellScript.messages(preview, "keep"));
+      }
       ShellScript.messages(preview, "warning")
           .forEach(it -> warnings.add(member.name() + ": " + it));
       List<String> changes = ShellScript.messages(preview, "change");

@@ -68,11 +68,14 @@ record SetupQuestions(SetupOptions options, Terminal terminal, boolean attended)
   }
 
   private static Stream<String> lookupKeys(Member member, Map<String, String> proposedNames) {
-    return Stream.of(
-        member.name(),
-        proposedNames.getOrDefault(member.name(), member.name()),
-        member.address().toString(),
-        member.address().host());
+    return Stream.concat(
+        Stream.of(
+            member.name(),
+            proposedNames.getOrDefault(member.name(), member.name()),
+            member.address().toString(),
+            member.address().host()),
+        member.ipAddresses().stream()
+            .flatMap(ip -> Stream.of(ip + ":" + member.address().port(), ip)));
   }
 
   /** Returns no addresses if the operator accepts the known ones. */
@@ -110,7 +113,8 @@ record SetupQuestions(SetupOptions options, Terminal terminal, boolean attended)
     if (options.durability != null) {
       return options.durability;
     }
-    if (cluster.members().size() == 1
+    if (options.check
+        || cluster.members().size() == 1
         || cluster.inventory().at("/policy/max_loss_bytes").asLong() > 0
         || !cluster.inventory().at("/policy/synchronous_goal").asText("none").equals("none")
         || cluster.hasOwnStandbyNames()) {
@@ -137,7 +141,7 @@ record SetupQuestions(SetupOptions options, Terminal terminal, boolean attended)
   }
 
   boolean askRestart() {
-    return options.restart != null
+    return options.restart != null || options.check
         ? options.restart == OnOff.ON
         : askChoice(
                 "pg_rewind needs wal_log_hints, and that needs a restart of each server. Without it, a failed primary is copied in full.\nRestart now, interrupting writes briefly",

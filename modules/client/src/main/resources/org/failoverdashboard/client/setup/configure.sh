@@ -16,6 +16,8 @@ configure_hba() {
   content=$(as_owner cat "$file")
   [ -z "${NEW_STANDBY-}" ] || content=$(with_block 'rules of the primary' end "${PRIMARY_RULES-}" <<<"$content")
   content=$(with_block 'own roles' top "${OWN_RULES-}" <<<"$content" | with_block 'existing roles' end "${OTHER_RULES-}")
+  keep "$file" 'own roles' top "${OWN_RULES-}"
+  keep "$file" 'existing roles' end "${OTHER_RULES-}"
   cmp -s "$file" - <<<"$content" || request_reload
   write_file "$file" - '' "$content" 'Admit Failover Dashboard and the other nodes'
 }
@@ -130,6 +132,7 @@ configure_sudo() {
   local advice="Check that /etc/sudoers includes that file, and that no later rule or requiretty overrides it: sudo -l -U $owner"
   systemctl=$(command -v systemctl)
   rule="$owner ALL=(root) NOPASSWD: $systemctl start $unit, $systemctl stop $unit, $systemctl is-active $unit"
+  keep "$file" '' '' "$rule"
   visudo -cqf - <<<"$rule" || die "Cannot validate the sudo rule for $unit. Install sudo."
   output=$(set -e; write_file "$file" root 440 "$rule" "Let $owner start and stop $unit")
   [ -z "$output" ] || { echo "$output"; [ -z "$dry_run" ] || return 0; }
@@ -141,15 +144,16 @@ configure_sudo() {
 }
 
 configure_host_access() {
-  local user mode keys
+  local user mode keys key
   [ -z "$unit" ] || configure_sudo
   edit_file "$settings" root 644 server top "$(host_script_settings)" 'Write the settings of both scripts'
   write_file /usr/local/bin/failover-rejoin root 755 "${REJOIN_SCRIPT:?}" 'Install the rejoin script'
   write_file /usr/local/bin/failover-host root 755 "${HOST_SCRIPT:?}" 'Install the host script'
   [ "$(sshd_setting authorizedkeysfile)" != none ] || die 'sshd has AuthorizedKeysFile none. Allow a key file for the PostgreSQL user.'
   read -r user mode keys < <(authorized_keys)
-  edit_file "$keys" "$user" "$mode" key top "restrict,command=\"/usr/local/bin/failover-host\" ${PUBLIC_KEY:?}" \
-    'Add an SSH key that can run only the host script'
+  key="restrict,command=\"/usr/local/bin/failover-host\" ${PUBLIC_KEY:?}"
+  keep "$keys" key top "$key"
+  edit_file "$keys" "$user" "$mode" key top "$key" 'Add an SSH key that can run only the host script'
 }
 
 main() {

@@ -5,7 +5,13 @@ backup_suffix=.before-failover-$(date -u +%Y%m%dT%H%M%S) # empty: keep no copies
 reload_marker=/etc/failover-host/$PORT.reload            # lets the next run finish an interrupted one
 needs_reload=
 
-read_arguments() { case "$*" in '') ;; --dry-run) dry_run=yes ;; *) die "Usage: $0 [--dry-run]" ;; esac; }
+read_arguments() { case "$*" in '') ;; --dry-run | --check) dry_run=$1 ;; *) die "Usage: $0 [--dry-run|--check]" ;; esac; }
+
+# keep FILE BLOCK PLACE LINES: with --check, prints the lines that configuration management must leave in a file.
+keep() {
+  [[ $dry_run == --check && -n $4 ]] || return 0
+  { echo "$1${3:+, at the $3}:"; if [ -n "$2" ]; then with_block "$2" top "$4" </dev/null; else echo "$4"; fi | sed 's/^/  /'; } | sed 's/^/keep: /'
+}
 warn() { echo "warning: $*"; }
 
 # Prints a change, and succeeds if it is to be made.
