@@ -23,7 +23,10 @@ export function linkStatus(link, state, frozenFor) {
   return told("lost", state.loaded ? "Reconnecting" : "Connecting", link.age());
 }
 
-const LABELS = { storm_brake: "Circuit breaker" };
+const LABELS = { storm_brake: "Circuit breaker", redis: "Live state not shared" };
+
+/** An outage of the control database is the more serious one, and in a group the cause of the other. */
+const causes = (parts) => (parts.some(({ part }) => part === "control_database") ? parts.filter(({ part }) => part !== "redis") : parts);
 
 const named = ({ part }) => LABELS[part] ?? `${part[0].toUpperCase()}${part.slice(1).replaceAll("_", " ")}`;
 
@@ -48,7 +51,7 @@ export function notices(link, state, frozen) {
       // The seconds go by unannounced: a screen reader says once that the page is not live.
       h("span", { "aria-live": "off" }, `Showing data ${Math.floor(link.age() / 1000)} s old. ${link.status === "live" ? "Waiting for updates" : "Reconnecting"} …`),
     ),
-    ...state.degraded.map((part) =>
+    ...causes(state.degraded).map((part) =>
       h(
         "p",
         { class: "notice", "data-key": part.part },

@@ -1,6 +1,6 @@
 // Derives region summaries, replication links and filter results from the live state. Pure.
 
-import { clusterLook, diagnosisLook, NETWORK_DEGRADED, nodeLook, SEVERITY, worst } from "./words.js";
+import { clusterTone, diagnosisLook, NETWORK_DEGRADED, nodeLook, SEVERITY, worst } from "./words.js";
 
 const EMPTY = { word: "Empty", icon: "empty", tone: "idle" };
 const HEALTHY = { word: "Healthy", icon: "healthy", tone: "good" };
@@ -11,17 +11,22 @@ const CALM = new Set(["good", "primary"]);
 /** Natural sort order: node-2 comes before node-10. */
 export const byName = new Intl.Collator(undefined, { numeric: true }).compare;
 
-/** Returns each region with its nodes and its status, worst region first. */
-export function regionsOf(state) {
+/**
+ * Returns each region with its nodes and its status, worst region first.
+ * @param group the members of the installation, if it is a group
+ */
+export function regionsOf(state, group = null) {
+  const withLostMember = new Set(group?.members.filter(({ role }) => role === "UNRESPONSIVE" || role === "FAILED").map(({ region }) => region));
   const nodes = new Map(state.regions.map(({ code }) => [code, []]));
   for (const cluster of state.clusters) {
     for (const node of cluster.nodes) nodes.get(node.region)?.push({ node, cluster });
   }
-  return state.regions.map((region) => summary(region, nodes.get(region.code))).sort(worstFirst);
+  return sortRegions(state.regions.map((region) => summary(region, nodes.get(region.code), withLostMember.has(region.code))));
 }
 
-function summary(region, nodes) {
-  const look = nodes.length === 0 ? EMPTY : regionLook(nodes);
+function summary(region, nodes, hasLostMember) {
+  const own = nodes.length === 0 ? EMPTY : regionLook(nodes);
+  const look = hasLostMember ? worst([own, NEEDS_ATTENTION]) : own;
   return { region, nodes, look, simulated: simulatedAt(nodes.map(({ node }) => node)) };
 }
 
@@ -32,10 +37,10 @@ function regionLook(nodes) {
   return look.tone === "failed" && nodes.some(works) ? NEEDS_ATTENTION : look;
 }
 
-/** A running primary still counts as unhealthy if clients cannot write. */
+/** A running primary counts as unhealthy if clients cannot write, but not because of a standby elsewhere. */
 function lookThere({ node, cluster }) {
   const own = nodeLook(node.state);
-  const look = own.tone === "primary" ? worst([own, diagnosisLook(cluster.diagnosis.kind)]) : own;
+  const look = own.tone === "primary" && cluster.diagnosis.kind !== "DEGRADED" ? worst([own, diagnosisLook(cluster.diagnosis.kind)]) : own;
   const regions = cluster.degradation?.location.regions;
   return regions?.length === 1 && regions[0] === node.region ? worst([NETWORK_DEGRADED, look]) : look;
 }
@@ -45,15 +50,23 @@ const simulatedAt = (nodes) => [...new Set(nodes.map(({ simulated }) => simulate
 
 const calm = (look) => (CALM.has(look.tone) ? HEALTHY : look);
 
-const worstFirst = (a, b) =>
-  SEVERITY.indexOf(a.look.tone) - SEVERITY.indexOf(b.look.tone) || byName(a.region.code, b.region.code);
+/** Returns a function that sorts by tone, then by name. Comparing names is slow, so their order is kept. */
+function worstFirst(nameOf, toneOf) {
+  let ranks = new Map();
+  return (items) => {
+    if (!items.every((item) => ranks.has(nameOf(item)))) ranks = new Map(items.map(nameOf).sort(byName).map((name, rank) => [name, rank]));
+    return items
+      .map((item) => ({ item, rank: SEVERITY.indexOf(toneOf(item)) * ranks.size + ranks.get(nameOf(item)) }))
+      .sort((a, b) => a.rank - b.rank)
+      .map(({ item }) => item);
+  };
+}
+
+const sortRegions = worstFirst(({ region }) => region.code, ({ look }) => look.tone);
+const sortClusters = worstFirst(({ name }) => name, clusterTone);
 
 /** The clusters, the worst first. */
-export const clustersOf = (state) =>
-  state.clusters
-    .map((cluster) => ({ cluster, rank: SEVERITY.indexOf(clusterLook(cluster).tone) }))
-    .sort((a, b) => a.rank - b.rank || byName(a.cluster.name, b.cluster.name))
-    .map(({ cluster }) => cluster);
+export const clustersOf = (state) => sortClusters(state.clusters);
 
 /** Returns one replication link per region pair, with the status of its worst standby. */
 export function linksOf(clusters) {
@@ -73,6 +86,11 @@ export function linksOf(clusters) {
   return [...links.values()].map(({ from, to, looks, clusters: names, nodes }) => ({ from, to, look: worst(looks), clusters: [...names], simulated: simulatedAt(nodes) }));
 }
 
+/** Up to these sizes, the table and the map show everything without a filter or a grid. */
+const FLEET = { clusters: 10, regions: 12 };
+
+export const isFleet = ({ clusters, regions }) => clusters.length > FLEET.clusters || regions.length > FLEET.regions;
+
 /** Filter names. An empty value matches everything. */
 export const FILTERS = ["text", "state", "cluster", "domain", "tag"];
 
@@ -84,6 +102,7 @@ export const tagsOf = ({ regions, clusters }) => [...new Set([...regions, ...clu
  * This includes tags.
  */
 export function matching(regions, clusters, filter) {
+  if (FILTERS.every((name) => !filter[name])) return { regions, clusters };
   const text = (filter.text ?? "").trim().toLowerCase();
   const places = new Map(regions.map(({ region }) => [region.code, region]));
   const tagged = (...things) => !filter.tag || things.some((thing) => thing?.tags?.includes(filter.tag));
@@ -97,7 +116,7 @@ export function matching(regions, clusters, filter) {
       tagged(region, ...nodes.map(({ cluster }) => cluster))),
     clusters: clusters.filter((cluster) =>
       says(cluster.name, ...(cluster.tags ?? []), ...cluster.nodes.flatMap(({ name, region }) => [name, region])) &&
-      (!filter.state || inState(clusterLook(cluster), filter.state)) &&
+      (!filter.state || inState({ tone: clusterTone(cluster) }, filter.state)) &&
       (!filter.cluster || cluster.name === filter.cluster) &&
       (!filter.domain || cluster.nodes.some(({ region }) => places.get(region)?.failure_domain === filter.domain)) &&
       tagged(cluster, ...cluster.nodes.map(({ region }) => places.get(region)))),

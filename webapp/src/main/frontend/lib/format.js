@@ -37,12 +37,8 @@ export const ROUND_MS = [
 
 const both = (many, unit, rest, smaller) => `${many} ${unit}${rest === 0 ? "" : ` ${rest} ${smaller}`}`;
 
-/** Durations from this length on use larger units. */
-const MANY_MS = 10_000;
-
-/** Whole milliseconds, for the phases of an incident: 143 ms, 2 480 ms, 12.5 s. */
-export const millis = (ms) =>
-  ms === null || ms === undefined || ms >= MANY_MS ? duration(ms) : `${Math.round(ms).toLocaleString("en").replaceAll(",", "\u202f")} ms`;
+/** As {@link duration}, without fractions of a millisecond: 143 ms, 2.5 s. */
+export const millis = (ms) => duration(ms && Math.round(ms));
 
 /** How long ago, in whole steps so that it does not flicker. */
 export function ago(at, now) {

@@ -49,6 +49,12 @@ export function outage(incident, now) {
   return `Up to ${duration(earlierMs + lastMs)}${endedAt ? "" : " so far"}${periods}.`;
 }
 
+/** Explains an outage that began while another instance, or none, was the leader. */
+export function takeover(events) {
+  const waitedMs = events.find(({ type }) => type === "incident.confirmed")?.payload.takeover_ms;
+  return waitedMs > 0 && ` The leader instance changed meanwhile, and the new one took over after ${millis(waitedMs)}.`;
+}
+
 /** Describes the part of the outage that WAL replay took. */
 export const replayWait = ({ waiting, waited_ms: waited, backlog_bytes: backlog }) => `About ${duration(waited)}${waiting ? " so far" : ""}, for a backlog of at least ${bytes(backlog)}.`;
 
@@ -65,7 +71,8 @@ export function loss({ new_primary: promoted, rpo_bytes: missing, loss_excluded:
 /** Returns the latest report on who has returned. The events are sorted newest first. */
 export const dependentReport = (events) => events.find(({ type }) => type === "cluster.dependents_checked");
 
-export function nextAction(incident, now, dependents = []) {
+/** @param problem the cluster's most urgent problem, if the incident awaits its recovery */
+export function nextAction(incident, now, dependents = [], problem = null) {
   const delay = actsIn(incident, now);
   if (running(incident) && delay !== null) return `None. The failover starts in ${duration(delay)}, unless the primary returns.`;
   if (waits(incident, now)) return `An operator must act: ${ended(incident.phases.at(-1).reason)}`;
@@ -77,5 +84,6 @@ export function nextAction(incident, now, dependents = []) {
   if (incident.loss_unreviewed) return "Check what was lost, and record the review below.";
   if (outcomes.has("NOT_RETURNED")) return "Check the dependents that have not returned. A finished batch job needs no action.";
   if (outcomes.has("WAITING") && !incident.awaiting_protection) return "Check that the remaining dependents return.";
-  return incident.awaiting_protection ? "Check that the cluster becomes protected again; see its current status below." : "None.";
+  if (!incident.awaiting_protection) return "None.";
+  return problem ? [problem.cause && ended(problem.cause), problem.advice].filter(Boolean).join(" ") : "None yet. The cluster is recovering.";
 }

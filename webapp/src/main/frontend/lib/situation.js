@@ -6,7 +6,7 @@ import { bytes } from "./format.js";
 import { isOpen, recommendsEvacuation } from "./incidents.js";
 import { lagAmount, lagLook, lagNeedsAttention, lagStatement, walRemovalIsUrgent, walRemovalOf } from "./lag.js";
 import { maintained } from "./nodes.js";
-import { clusterLook, diagnosisLook, NETWORK_DEGRADED, nodeLook } from "./words.js";
+import { clusterTone, diagnosisLook, NETWORK_DEGRADED, nodeLook } from "./words.js";
 
 /** Findings that need an operator even while a failover would work, with their headings. */
 const URGENT = {
@@ -78,9 +78,9 @@ export function fixFor({ check, node }) {
 export function needingAttention(clusters, incidents) {
   const namesWith = (test) => new Set(incidents.filter(test).map(({ cluster }) => cluster));
   const [open, lossy] = [namesWith(isOpen), namesWith((incident) => incident.loss_unreviewed)];
-  const rank = (cluster) => (clusterLook(cluster).tone === "failed" ? 0 : lossy.has(cluster.name) ? 1 : 2);
+  const rank = (cluster) => (clusterTone(cluster) === "failed" ? 0 : lossy.has(cluster.name) ? 1 : 2);
   return clusters
-    .filter((cluster) => clusterLook(cluster).tone !== "good" || open.has(cluster.name) || cluster.nodes.some(lagNeedsAttention) || (cluster.readiness?.needs_somebody && !cluster.readiness.watched_only))
+    .filter((cluster) => clusterTone(cluster) !== "good" || open.has(cluster.name) || cluster.nodes.some(lagNeedsAttention) || (cluster.readiness?.needs_somebody && !cluster.readiness.watched_only))
     .sort((a, b) => rank(a) - rank(b));
 }
 

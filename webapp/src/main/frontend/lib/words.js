@@ -20,6 +20,7 @@ const NODE = {
   MAINTENANCE: ["Maintenance", "maintenance", "idle"],
 };
 
+/** What one instance has observed. It explains the state of the service, and does not replace it. */
 const DIAGNOSIS = {
   HEALTHY: ["Healthy", "healthy", "good"],
   DEGRADED: ["Degraded", "warning", "warning"],
@@ -88,28 +89,40 @@ export const diagnosisLook = (kind) => look(DIAGNOSIS, kind);
 /** No automatic actions run on a paused cluster. */
 export const PAUSED = { word: "Paused", icon: "pause", tone: "warning" };
 export const NETWORK_DEGRADED = { word: "Network degraded", icon: "warning", tone: "warning" };
-const LATE = { word: "Standbys lagging", icon: "lagging", tone: "warning" };
-const LOCKED_OUT = { word: "Clients locked out", icon: "warning", tone: "failed" };
-const MISROUTED = { word: "Clients misrouted", icon: "warning", tone: "failed" };
-const NOT_READY = { word: "Cannot fail over", icon: "warning", tone: "warning" };
 
-/** Returns a cluster's status. "Healthy" also requires failover readiness, once that is known. */
-export function clusterLook({ diagnosis, degradation, paused, readiness, primary, nodes = [] }) {
-  const seen = diagnosisLook(diagnosis.kind);
-  if (seen.tone !== "failed" && readiness?.clients_misrouted) return MISROUTED;
-  if (seen.tone !== "failed" && readiness?.clients_locked_out) return LOCKED_OUT;
-  if (seen.tone === "good" && degradation) return NETWORK_DEGRADED;
-  if (seen.tone !== "good" || diagnosis.kind === "FOLLOWING") return seen;
-  if (paused) return PAUSED;
-  if (readiness?.now === false && !readiness.watched_only) return NOT_READY;
-  const standbys = nodes.filter(({ name }) => name !== primary);
-  return standbys.length > 0 && standbys.every(({ state }) => state === "LAGGING") ? LATE : seen;
+const WRITES_WORK = { word: "Writes work", icon: "healthy", tone: "good" };
+const WRITES_PARTIAL = { word: "Some clients cannot write", icon: "warning", tone: "failed" };
+const WRITES_DOWN = { word: "Writes are down", icon: "down", tone: "failed" };
+const WRITES_UNVERIFIED = { word: "Writes are not verified", icon: "unknown", tone: "warning" };
+const SERVICE = {
+  HEALTHY: WRITES_WORK,
+  DEGRADED: WRITES_WORK,
+  COMMITS_STALLED: WRITES_DOWN,
+  WRITES_STALLED: WRITES_DOWN,
+  PRIMARY_DEAD: WRITES_DOWN,
+  NO_PRIMARY: WRITES_DOWN,
+  FOLLOWING: diagnosisLook("FOLLOWING"),
+  TWO_PRIMARIES: { ...WRITES_UNVERIFIED, tone: "failed" },
+};
+
+/** Says whether writes work. The command line and the notifications use the same words. */
+export function serviceLook({ diagnosis, readiness }) {
+  const service = SERVICE[diagnosis.kind] ?? WRITES_UNVERIFIED;
+  return service === WRITES_WORK && (readiness?.clients_misrouted || readiness?.clients_locked_out) ? WRITES_PARTIAL : service;
 }
 
-/** Like clusterLook, but regardless of whether a failover would work. */
-export const healthLook = (cluster) => clusterLook({ ...cluster, readiness: { ...cluster.readiness, now: true } });
+/** Ranks a cluster. It is "good" only if its writes, its standbys, its network and a failover all work. */
+export function clusterTone(cluster) {
+  const { diagnosis, degradation, paused, readiness, primary, nodes = [] } = cluster;
+  const { tone } = worst([serviceLook(cluster), diagnosisLook(diagnosis.kind)]);
+  if (tone !== "good") return tone;
+  if (diagnosis.kind === "FOLLOWING") return degradation ? "warning" : tone;
+  const standbys = nodes.filter(({ name }) => name !== primary);
+  const allLag = standbys.length > 0 && standbys.every(({ state }) => state === "LAGGING");
+  return degradation || paused || allLag || (readiness?.now === false && !readiness.watched_only) ? "warning" : tone;
+}
 
-const AWAITING_PROTECTION = { word: "Not protected yet", icon: "warning", tone: "warning" };
+const AWAITING_PROTECTION = { word: "Still open", icon: "warning", tone: "warning" };
 const LOSS_UNREVIEWED = { word: "Review data loss", icon: "warning", tone: "failed" };
 const LOSS_REVIEWED = { word: "Loss reviewed", icon: "healthy", tone: "idle" };
 

@@ -9,7 +9,7 @@ import { isOpen } from "../lib/incidents.js";
 import { ask, clusterPath, path } from "../lib/links.js";
 import { asOf } from "../lib/past.js";
 import { problemsOf } from "../lib/situation.js";
-import { healthLook, PAUSED } from "../lib/words.js";
+import { PAUSED, serviceLook } from "../lib/words.js";
 import { startAlerts } from "../parts/alerts.js";
 import { Appointments } from "../parts/appointments.js";
 import { banners, elsewhere, incidentLine } from "../parts/banners.js";
@@ -115,9 +115,8 @@ function draw(state, now) {
   const first = view === null;
   view = { cluster, definition: inventory.definition, state, now };
   if (!past && state.epoch !== inventory.epoch) loadDefinition(state.epoch);
-  // The heading shows health only; readiness belongs to the verdict.
-  const look = healthLook(cluster);
-  show(place("badges"), cluster.paused && look !== PAUSED && badge(PAUSED), badge(look));
+  // The heading shows the service; the protection belongs to the verdict.
+  show(place("badges"), badge(serviceLook(cluster)), cluster.paused && badge(PAUSED));
   show(place("tags"), tags(cluster.tags));
   show(place("term"), `term ${cluster.term} · ${plural(cluster.nodes.length, "node")}`);
   show(place("actions"), clusterActions(cluster, view.definition?.policy));

@@ -1,14 +1,17 @@
 // Incident page: summary, current status, phases, impact, decisions and steps.
 
-import { soon, start } from "../frame/frame.js";
+import { isFrozen, soon, start } from "../frame/frame.js";
+import { Assessment } from "../lib/assessment.js";
 import { h, place, show } from "../lib/dom.js";
-import { duration, millis, moment, time } from "../lib/format.js";
+import { duration, moment, time } from "../lib/format.js";
 import { Gone } from "../lib/gone.js";
 import { badge } from "../lib/icons.js";
-import { cause, dependentReport, loss, nextAction, outage, replayWait } from "../lib/incident-summary.js";
-import { headline, isOpen, kindLabel, rpo, running, unrecoveredReason } from "../lib/incidents.js";
+import { cause, dependentReport, loss, nextAction, outage, replayWait, takeover } from "../lib/incident-summary.js";
+import { headline, isOpen, kindLabel, running, unrecoveredReason } from "../lib/incidents.js";
 import { ask, clusterPath, incidentPath, subject } from "../lib/links.js";
-import { clusterLook, incidentLooks } from "../lib/words.js";
+import { problemsOf } from "../lib/situation.js";
+import { incidentLooks, serviceLook } from "../lib/words.js";
+import { actionLink } from "../parts/action-link.js";
 import { acts, banners, choices, elsewhere, hands } from "../parts/banners.js";
 import { commands } from "../parts/commands.js";
 import { decisions } from "../parts/decisions.js";
@@ -30,6 +33,7 @@ const id = subject();
 let stored = null;
 let past = null;
 let player = null;
+let assessment = null;
 const gone = new Gone(ask, learn);
 
 function learn(incident) {
@@ -56,11 +60,10 @@ function draw(state, now) {
   lossReview(incident, now);
   protection(incident);
   present((running(incident) || incident.awaiting_protection) && state.clusters.find(({ name }) => name === incident.cluster), now);
-  show(place("figures"), figures(incident, lasting));
   show(place("phases"), gantt(incident, running(incident) ? lasting : 0, now));
   const events = past.merged(state.events);
   const own = events.filter((event) => event.incident === id);
-  show(place("summary"), summary(incident, own, lostTransactions(incident, events, soon), now));
+  show(place("summary"), summary(incident, own, lostTransactions(incident, events, soon), firstProblem(incident, state), now));
   showReturns(incident.cluster, dependentReport(own), now);
   commands(own, now);
   show(place("decisions"), decisions(own, now, past.missing));
@@ -71,7 +74,7 @@ const line = (name, ...content) => h("div", { "data-key": name }, h("dt", null, 
 
 /** A degradation has no outage, phases or failover decisions. */
 function drawDegradation(incident, state, lasting, now) {
-  for (const part of ["figures", "phases", "replay", "other-policy", "decisions"]) place(part).closest(".card, .counters").hidden = true;
+  for (const part of ["phases", "replay", "other-policy", "decisions"]) place(part).closest(".card").hidden = true;
   const fault = latestDegradation(incident, state.clusters);
   const unrecovered = unrecoveredReason(incident);
   const events = past.merged(state.events).filter((event) => event.incident === id || near(event, incident));
@@ -88,17 +91,26 @@ function drawDegradation(incident, state, lasting, now) {
   feed(place("events"), events, now, true);
 }
 
-function summary(incident, events, reports, now) {
+/** Returns what keeps an ended incident open, with its action. */
+function firstProblem(incident, state) {
+  const cluster = !running(incident) && incident.awaiting_protection && state.clusters.find(({ name }) => name === incident.cluster);
+  if (!cluster) return null;
+  assessment ??= new Assessment(() => ask(`/clusters/${encodeURIComponent(cluster.name)}/readiness`), soon);
+  return problemsOf(cluster, assessment.current(cluster, isFrozen()).item, []).find(({ advice }) => advice) ?? null;
+}
+
+function summary(incident, events, reports, problem, now) {
   const { merged } = incident;
   if (merged) return [line("Evidence only", `This record is not counted, because ${merged.reason}. `, merged.into && h("a", { href: incidentPath(merged.into) }, "Open that incident"))];
   const dependents = dependentReport(events);
+  const next = nextAction(incident, now, dependents?.payload.dependents, problem);
   return [
+    line("Outage", h("b", null, outage(incident, now)), takeover(events), dependents?.payload.dependents.some(({ outcome }) => outcome !== "RETURNED") && " That does not cover the unconfirmed dependents."),
     line("Cause", cause(incident, events)),
-    line("Client outage", outage(incident, now), dependents?.payload.dependents.some(({ outcome }) => outcome !== "RETURNED") && " That does not cover the unconfirmed dependents."),
     ...(dependents ? [line("Dependents", `${dependents.reason}.`)] : []),
     ...(incident.replay_wait ? [line("Wait for replay", replayWait(incident.replay_wait))] : []),
     line("Lost transactions", loss(incident, reports)),
-    line("Next action", h("b", null, nextAction(incident, now, dependents?.payload.dependents))),
+    line("Next action", h("b", null, next), problem?.action && next.endsWith(problem.advice) && [" ", actionLink(incident.cluster, problem.action)]),
   ];
 }
 
@@ -106,15 +118,14 @@ function summary(incident, events, reports, now) {
 function protection(incident) {
   place("protection").hidden = running(incident) || !incident.awaiting_protection;
   show(place("protection"),
-    `This incident stays open until ${incident.old_primary || "the former primary"} has rejoined or is removed, the other standbys stream, and no fault blocks a failover. `,
-    h("a", { href: clusterPath(incident.cluster) }, "See the cause and the next action"), ".");
+    `This incident stays open until ${incident.old_primary || "the former primary"} has rejoined or is removed, the other standbys stream, and no fault blocks a failover.`);
 }
 
 /** Renders the current cluster status and its actions. */
 function present(cluster, now) {
   place("present").hidden = !cluster;
   if (!cluster) return;
-  show(place("present-said"), badge(clusterLook(cluster)), " ", cluster.diagnosis.evidence, h("span", { class: "quiet" }, ` · since ${moment(cluster.since, now)}`));
+  show(place("present-said"), badge(serviceLook(cluster)), " ", cluster.diagnosis.evidence, h("span", { class: "quiet" }, ` · since ${moment(cluster.since, now)}`));
   show(place("choices"), choices(cluster));
   show(place("topology"), topology(cluster, now));
 }
@@ -132,20 +143,6 @@ function play(incident) {
 
 const near = ({ at, incident: of }, { started_at: from, ended_at: to }) =>
   !of && Date.parse(at) > Date.parse(from) - MARGIN_MS && (!to || Date.parse(at) < Date.parse(to) + MARGIN_MS);
-
-const phase = (incident, name) => incident.phases.find((each) => each.phase === name)?.elapsed_ms ?? null;
-
-const figures = (incident, lasting) => [
-  incident.client_outage_ms > 0 && figure("Client outage", "Time until the client address led to a writable primary", millis(incident.client_outage_ms)),
-  figure("RTO", "Time from detection to the first successful write", millis(incident.rto_ms)),
-  incident.expected_outage_ms > 0 && figure("Predicted RTO", "Write outage that the plan predicted", millis(incident.expected_outage_ms)),
-  figure("RPO", "WAL that the new primary may lack", rpo(incident)),
-  figure("Confirmed after", "Time from detection until the failure was confirmed", millis(phase(incident, "CONFIRMED"))),
-  figure("Promoted after", "Time from detection until a standby was promoted", millis(phase(incident, "PROMOTED"))),
-  figure(running(incident) ? "Running for" : "Duration", "Time until all reachable standbys were streaming", duration(Math.max(0, lasting))),
-];
-
-const figure = (name, title, value) => h("div", { class: "counter", "data-key": name, title }, h("dt", null, name), h("dd", null, h("b", null, value)));
 
 /** Banners would push the summary down the page, so only a later incident of this cluster gets one. */
 function otherBanners(state, now) {

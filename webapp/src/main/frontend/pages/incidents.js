@@ -2,10 +2,10 @@
 
 import { soon, start } from "../frame/frame.js";
 import { h, on, place, show, showList } from "../lib/dom.js";
-import { calendar, duration, millis, time } from "../lib/format.js";
+import { calendar, millis, time } from "../lib/format.js";
 import { Gone } from "../lib/gone.js";
 import { badge } from "../lib/icons.js";
-import { isOpen, kindLabel, rpo, urgentFirst } from "../lib/incidents.js";
+import { isOpen, kindLabel, outageMs, rpo, urgentFirst } from "../lib/incidents.js";
 import { ask, incidentPath } from "../lib/links.js";
 import { incidentLook, incidentLooks } from "../lib/words.js";
 import { subjectLinks } from "../parts/degradation.js";
@@ -34,7 +34,7 @@ function draw(state, now) {
 
 function rest(all) {
   if (refused) return h("p", { class: "nothing" }, refused);
-  if (loaded && all.length === 0) return h("p", { class: "nothing" }, "No incidents yet. Failovers appear here with their phases, RTO and RPO.");
+  if (loaded && all.length === 0) return h("p", { class: "nothing" }, "No incidents yet. Failovers appear here with their outage and data loss.");
   return cursor && h("button", { type: "button", class: "button", "data-do": "older" }, "Show older incidents");
 }
 
@@ -47,9 +47,8 @@ const row = (incident, now) =>
     h("td", { "data-label": "Kind" }, kindLabel(incident)),
     h("td", { "data-label": "Cluster" }, subjectLinks(incident)),
     h("td", { "data-label": "Primary", "data-wide": true }, change(incident)),
-    h("td", { class: "number", "data-label": "RTO" }, millis(incident.rto_ms)),
-    h("td", { class: "number", "data-label": "RPO" }, rpo(incident)),
-    h("td", { class: "number", "data-label": "Duration" }, incident.ended_at ? duration(Date.parse(incident.ended_at) - Date.parse(incident.started_at)) : "running"),
+    h("td", { class: "number", "data-label": "Outage" }, millis(outageMs(incident))),
+    h("td", { class: "number", "data-label": "Data lost" }, rpo(incident)),
   );
 
 const change = ({ old_primary: from, new_primary: to }) => (to && from !== to ? `${from ?? "none"} → ${to}` : from ?? "none");
@@ -76,7 +75,7 @@ async function showReliability() {
   const days = Number(place("span").value);
   try {
     const { clusters, complete } = await loadReliability(days, Date.now());
-    show(place("reliability"), clusters.map(reliabilityRow));
+    show(place("reliability"), clusters.map((cluster) => reliabilityRow(cluster, days)));
     show(place("reliability-note"), note(clusters, complete));
   } catch (refusal) {
     show(place("reliability-note"), refusal.message);

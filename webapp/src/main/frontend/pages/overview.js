@@ -1,18 +1,20 @@
-// Overview page: what needs attention, then clusters, regions, incidents and events.
+// Overview page: whether writes work, what needs attention, the clusters and a map. The rest is one click away.
 
 import { isFrozen, soon, start } from "../frame/frame.js";
 import { h, on, place, show, showList } from "../lib/dom.js";
-import { clustersOf, linksOf, matching, regionsOf, within } from "../lib/fleet.js";
+import { clustersOf, isFleet, linksOf, matching, regionsOf, within } from "../lib/fleet.js";
 import { plural } from "../lib/format.js";
+import { installationProblems } from "../lib/installation.js";
 import { ask, path } from "../lib/links.js";
 import { withHealth } from "../lib/network.js";
 import { asOf } from "../lib/past.js";
 import { Appointments } from "../parts/appointments.js";
 import { Attention } from "../parts/attention.js";
-import { counters } from "../parts/counters.js";
 import { feed } from "../parts/feed.js";
 import { Filter } from "../parts/filter.js";
 import { clusterRow } from "../parts/fleet-table.js";
+import { watchGroup } from "../parts/group.js";
+import { headline } from "../parts/headline.js";
 import { Honeycomb } from "../parts/honeycomb.js";
 import { incidentList } from "../parts/incident-list.js";
 import { LinkTable } from "../parts/link-table.js";
@@ -29,7 +31,8 @@ const filter = new Filter(place("filter"), soon);
 const honeycomb = new Honeycomb(place("comb"), 236);
 const appointments = asOf() ? null : new Appointments(place("appointments"), null, soon);
 const attention = new Attention(soon);
-const network = asOf() ? null : new LinkTable(soon, isFrozen);
+const network = asOf() ? null : new LinkTable(soon, isFrozen, () => place("details").open);
+let group = null;
 let trends = new Map();
 let map = null;
 let loadsMap = false;
@@ -37,6 +40,12 @@ let all = false;
 
 on("click", "[data-do=all]", () => {
   all = true;
+  soon();
+});
+
+on("click", "[data-do=details]", () => (place("details").open = true));
+place("details").addEventListener("toggle", () => {
+  network?.load();
   soon();
 });
 
@@ -50,29 +59,40 @@ function draw(state, now) {
   const empty = state.clusters.length === 0 && !asOf();
   place("setup").hidden = !empty;
   if (empty) return;
+  const fleet = isFleet(state) || filter.active;
+  place("filter").hidden = !fleet;
   filter.offer(state);
   place("filter-wrong").hidden = filter.wrong.length === 0;
   show(place("filter-wrong"), filter.wrong.length > 0 && `${filter.wrong.join(" ")} Change or reset the filter.`);
-  const everywhere = regionsOf(state);
+  const everywhere = regionsOf(state, group);
   const seen = matching(everywhere, clustersOf(state), filter.value);
-  const told = filter.active ? within(seen, state) : state;
-  if (!asOf()) show(place("attention"), attention.render(seen.clusters, state.incidents, isFrozen()));
-  show(place("counters"), counters(told));
+  show(place("headline"), headline(seen.clusters, Boolean(asOf())));
+  if (network) show(place("attention"), attention.render(seen.clusters, state.incidents, installationProblems(state, group, { links: network.items, unlocated: network.unlocated }), isFrozen()));
   appointments?.draw(state, now);
-  document.querySelector(".overview").classList.toggle("many", everywhere.length > MANY);
-  honeycomb.show(seen.regions);
-  map?.show(seen.regions, withHealth(linksOf(seen.clusters), network?.items ?? []));
-  network?.draw((code) => !filter.active || seen.regions.some(({ region }) => region.code === code), now);
-  show(place("regions-count"), count(seen.regions.length, everywhere.length, "region"));
-  show(place("regions-wrong"), wrongRegions(seen.regions));
   show(place("clusters-count"), count(seen.clusters.length, state.clusters.length, "cluster"));
-  place("no-region").hidden = seen.regions.length > 0;
-  show(place("no-region"), seen.regions.length === 0 ? noRegion(everywhere.length) : []);
-  table(seen.clusters, state, now);
-  feed(place("events"), told.events, now, false, nothing("event", state.events));
-  incidentList(place("recent"), told.incidents.slice(0, 8), state.clusters, now, nothing("incident", state.incidents));
-  show(place("observers"), watchers(state, now));
+  table(seen.clusters, state);
+  map?.show(seen.regions, withHealth(linksOf(seen.clusters), network?.items ?? []));
+  document.querySelector(".overview").classList.toggle("with-grid", fleet);
+  if (fleet) drawGrid(seen.regions, everywhere.length);
+  if (place("details").open) drawDetails(seen, state, now);
   if (!loadsMap) loadMap();
+}
+
+function drawGrid(regions, total) {
+  document.querySelector(".overview").classList.toggle("many", total > MANY);
+  honeycomb.show(regions);
+  show(place("regions-count"), count(regions.length, total, "region"));
+  show(place("regions-wrong"), wrongRegions(regions));
+  place("no-region").hidden = regions.length > 0;
+  show(place("no-region"), regions.length === 0 ? noRegion(total) : []);
+}
+
+function drawDetails(seen, state, now) {
+  const { events, incidents } = filter.active ? within(seen, state) : state;
+  network?.draw((code) => !filter.active || seen.regions.some(({ region }) => region.code === code), now);
+  feed(place("events"), events, now, false, nothing("event", state.events));
+  incidentList(place("recent"), incidents.slice(0, 8), state.clusters, now, nothing("incident", state.incidents));
+  show(place("observers"), watchers(state, now));
 }
 
 const count = (some, most, word) => (some === most ? plural(most, word) : `${some} of ${plural(most, word)}`);
@@ -82,9 +102,9 @@ const noRegion = (known) =>
     ? ["No region matches. Reset the filter to see all."]
     : ["No regions yet. ", h("a", { href: path("/inventory/regions/new") }, "Add a region"), " or ", h("a", { href: path("/inventory/import") }, "import an inventory"), "."];
 
-function table(clusters, state, now) {
+function table(clusters, state) {
   const shown = all ? clusters : clusters.slice(0, FIRST);
-  showList(place("clusters"), shown, ({ id }) => id, (cluster) => [cluster, trends.get(cluster.name)], (cluster) => clusterRow(cluster, trends.get(cluster.name), now));
+  showList(place("clusters"), shown, ({ id }) => id, (cluster) => [cluster, trends.get(cluster.name)], (cluster) => clusterRow(cluster, trends.get(cluster.name)));
   document.querySelector(".fleet").classList.toggle("tagged", state.clusters.some(({ tags }) => tags?.length > 0));
   place("clusters-table").hidden = clusters.length === 0;
   show(
@@ -122,4 +142,8 @@ function loadMap() {
 }
 
 start({ draw, phases: true });
-if (!asOf()) loadTrends();
+if (location.hash === "#details") place("details").open = true;
+if (!asOf()) {
+  loadTrends();
+  watchGroup((latest) => (group = latest), isFrozen);
+}

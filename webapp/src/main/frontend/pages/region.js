@@ -8,6 +8,7 @@ import { badge } from "../lib/icons.js";
 import { ask, path, subject } from "../lib/links.js";
 import { asOf } from "../lib/past.js";
 import { mayAct } from "../lib/rights.js";
+import { watchGroup } from "../parts/group.js";
 import { LinkTable } from "../parts/link-table.js";
 import { current, moveBadge, MoveOrder, movePath, moveTitle } from "../parts/moves.js";
 import { nodeTable } from "../parts/node-table.js";
@@ -27,9 +28,10 @@ const AGAIN_MS = 5_000;
 /** Operations on this region, newest first; null until loaded, or if the user cannot see all clusters. */
 let moves = null;
 let refused = null;
+let group = null;
 
 function draw(state, now) {
-  const here = regionsOf(state).find(({ region }) => region.code === code);
+  const here = regionsOf(state, group).find(({ region }) => region.code === code);
   if (!here) {
     show(place("about"), "This region is no longer in the inventory.");
     return;
@@ -103,6 +105,7 @@ const position = ({ latitude, longitude }) =>
 start({ draw });
 if (!asOf()) {
   new WhatIf(`/regions/${encodeURIComponent(code)}/explain`, place("dark"), dark);
+  watchGroup((latest) => (group = latest), isFrozen);
   askMoves();
   setInterval(() => document.hidden || document.body.classList.contains("frozen") || askMoves(), AGAIN_MS);
 }

@@ -1,4 +1,4 @@
-// The overview's list of clusters that need an operator, each with its cause and the recommended action.
+// The overview's list of what needs an operator, each with its cause and the recommended action.
 
 import { Assessment } from "../lib/assessment.js";
 import { h } from "../lib/dom.js";
@@ -7,9 +7,8 @@ import { badge } from "../lib/icons.js";
 import { running } from "../lib/incidents.js";
 import { ask, clusterPath, path } from "../lib/links.js";
 import { needingAttention, problemsOf, SHOW_CHECKS } from "../lib/situation.js";
-import { clusterLook } from "../lib/words.js";
+import { clusterTone, serviceLook } from "../lib/words.js";
 import { actionLink } from "./action-link.js";
-import { verdictLook } from "./verdict.js";
 
 /** Each listed cluster polls its readiness, so the rest are only counted. */
 const MAX_LISTED = 5;
@@ -23,7 +22,8 @@ export class Attention {
     this.#changed = changed;
   }
 
-  render(clusters, incidents, frozen) {
+  /** @param others the result of installationProblems */
+  render(clusters, incidents, others, frozen) {
     const withBanner = new Set(incidents.filter(running).map(({ cluster }) => cluster));
     // A degradation's banner covers its clusters, which are listed only for other problems.
     const covered = incidents.some((incident) => running(incident) && incident.degradation);
@@ -31,10 +31,10 @@ export class Attention {
     const all = needingAttention(remaining, incidents).filter(({ name }) => !withBanner.has(name));
     const listed = all.slice(0, MAX_LISTED);
     this.#assessments = new Map(listed.map(({ name }) => [name, this.#assessments.get(name) ?? new Assessment(() => ask(`/clusters/${encodeURIComponent(name)}/readiness`), this.#changed)]));
-    if (all.length === 0) return clusters.length > 0 && withBanner.size === 0 && h("p", { class: "nothing" }, clusters.every(({ readiness }) => readiness) ? "No cluster needs attention." : "The first readiness checks are running …");
+    if (all.length + others.length === 0) return null;
     return [
-      h("h2", null, "Needs attention ", h("span", { class: "quiet" }, plural(all.length, "cluster"))),
-      h("ul", null, listed.map((cluster) => row(cluster, this.#assessments.get(cluster.name).current(cluster, frozen).item, incidents))),
+      h("h2", null, "Needs attention"),
+      h("ul", null, listed.map((cluster) => row(cluster, this.#assessments.get(cluster.name).current(cluster, frozen).item, incidents)), others.map(otherRow)),
       all.length > listed.length && h("p", { class: "rest" }, h("a", { href: path("/readiness") }, `and ${plural(all.length - listed.length, "more cluster")}`)),
     ];
   }
@@ -42,18 +42,24 @@ export class Attention {
 
 function row(cluster, item, incidents) {
   const [first, ...others] = problemsOf(cluster, item, incidents);
-  const look = first?.look ?? (item ? verdictLook(item) : clusterLook(cluster));
-  const loss = others.find(({ key }) => key === "data-loss");
   const isLag = ({ key }) => key.startsWith("lag ");
-  const lag = first && !isLag(first) && others.find(isLag);
+  const headings = [first, others.find(({ key }) => key === "data-loss"), first && !isLag(first) && others.find(isLag)].filter((problem) => problem?.look);
+  const failed = clusterTone(cluster) === "failed" || headings.some(({ look }) => look.tone === "failed");
   return h(
     "li",
-    { class: `edge-${look.tone}`, "data-key": cluster.name },
+    { class: `edge-${failed ? "failed" : "warning"}`, "data-key": cluster.name },
     h("a", { href: clusterPath(cluster.name) }, h("b", null, cluster.name)),
-    badge(look),
-    loss && badge(loss.look),
-    lag && badge(lag.look),
-    h("p", { class: "cause" }, ended(first?.cause ?? item?.verdict.reason ?? cluster.diagnosis.evidence), first?.forecast && [" ", h("b", null, first.forecast)]),
+    badge(serviceLook(cluster)),
+    h("p", { class: "cause" }, headings.map(({ look }) => h("b", { class: `text-${look.tone}` }, `${look.word}. `)), ended(first?.cause ?? item?.verdict.reason ?? cluster.diagnosis.evidence), first?.forecast && [" ", h("b", null, first.forecast)]),
     first?.action && actionLink(cluster.name, first.action.secondary ? SHOW_CHECKS : first.action),
   );
 }
+
+const otherRow = ({ key, name, look, cause, action }) =>
+  h(
+    "li",
+    { class: `edge-${look.tone}`, "data-key": key },
+    h("b", null, name),
+    h("p", { class: "cause" }, cause),
+    h("a", { class: "button", href: action.to ? path(action.to) : "#details", "data-do": action.to ? null : "details" }, action.word),
+  );

@@ -4,7 +4,7 @@ import { deeds, firstDeed } from "../lib/deeds.js";
 import { h, on } from "../lib/dom.js";
 import { duration, millis, plural, time } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
-import { actsIn, headline, isOpen, kindLabel, KINDS, replayProgress, rpo, running, unrecoveredReason, urgentFirst, waits } from "../lib/incidents.js";
+import { actsIn, headline, isOpen, kindLabel, KINDS, outageMs, replayProgress, rpo, running, unrecoveredReason, urgentFirst, waits } from "../lib/incidents.js";
 import { ask, clusterPath, incidentPath, path } from "../lib/links.js";
 import { mayAct } from "../lib/rights.js";
 import { incidentLook, phaseWord } from "../lib/words.js";
@@ -97,7 +97,7 @@ function banner(incident, state, now, whole) {
       badge(look),
       h("h2", null, h("a", { href: incidentPath(incident.id) }, headline(incident, state.clusters))),
       h("span", { class: "quiet when" }, `${kindLabel(incident)}, started `, time(incident.started_at, now)),
-      !whole && last && h("span", { class: "at" }, phaseWord(last.phase), h("span", { class: "quiet" }, ` after ${duration(last.elapsed_ms)}`)),
+      !whole && last && running(incident) && h("span", { class: "at" }, phaseWord(last.phase), h("span", { class: "quiet" }, ` after ${duration(last.elapsed_ms)}`)),
       figures(incident),
       acts(incident, state, now),
       hands(incident),
@@ -113,9 +113,8 @@ export const figures = (incident) =>
   !incident.degradation && h(
     "dl",
     { class: "figures" },
-    incident.client_outage_ms > 0 && figure("Client outage", "Time until the client address led to a writable primary", millis(incident.client_outage_ms)),
-    figure("RTO", "Time from detection to the first successful write", millis(incident.rto_ms)),
-    figure("RPO", "WAL that the new primary may lack", rpo(incident)),
+    outageMs(incident) !== null && figure("Outage", "Time until clients could write again", millis(outageMs(incident))),
+    incident.new_primary && figure("Data lost", "WAL that the new primary may lack", rpo(incident)),
   );
 
 const figure = (name, title, value) => h("div", { title }, h("dt", null, name), h("dd", null, value));

@@ -7,6 +7,7 @@ export class Filter {
   #form;
   #changed;
   #choices = "";
+  #offered = null;
 
   constructor(form, changed) {
     this.#form = form;
@@ -40,6 +41,9 @@ export class Filter {
 
   /** Updates the filter options from the state. */
   offer(state) {
+    // A change of the inventory replaces the regions too.
+    if (state.regions === this.#offered) return;
+    this.#offered = state.regions;
     const clusters = state.clusters.map(({ name }) => name).sort(byName);
     const domains = [...new Set(state.regions.map(({ failure_domain: domain }) => domain))].sort(byName);
     const tags = tagsOf(state);

@@ -1,10 +1,10 @@
 // Rows of the overview's cluster table.
 
 import { h } from "../lib/dom.js";
-import { bytes, duration, since } from "../lib/format.js";
+import { bytes, duration } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { clusterPath } from "../lib/links.js";
-import { clusterLook, healthLook, nodeLook, PAUSED } from "../lib/words.js";
+import { clusterTone, NETWORK_DEGRADED, nodeLook, PAUSED, serviceLook } from "../lib/words.js";
 import { tags } from "./tags.js";
 import { protectionLook } from "./verdict.js";
 
@@ -12,24 +12,24 @@ import { protectionLook } from "./verdict.js";
 const MIN_SCALE_BYTES = 2 ** 20;
 
 /** @param trend the cluster's item of GET /trends, if it is loaded */
-export function clusterRow(cluster, trend, now) {
-  const health = healthLook(cluster);
+export function clusterRow(cluster, trend) {
   const primary = cluster.nodes.find(({ name }) => name === cluster.primary);
   const standbys = cluster.nodes.filter((node) => node !== primary);
   const most = (field) => standbys.reduce((max, node) => (node[field] === null ? max : Math.max(max ?? 0, node[field])), null);
   return h(
     "tr",
-    { class: `row-${clusterLook(cluster).tone}`, "data-cluster": cluster.name, "data-diagnosis": cluster.diagnosis.kind },
+    { class: `row-${clusterTone(cluster)}`, "data-cluster": cluster.name, "data-diagnosis": cluster.diagnosis.kind },
     h("th", { scope: "row" }, h("a", { href: clusterPath(cluster.name) }, cluster.name)),
-    h("td", { class: "now-only", "data-label": "Protection", "data-wide": true }, badge(protectionLook(cluster))),
-    h("td", { "data-label": "State", title: cluster.diagnosis.evidence }, cluster.paused && health !== PAUSED && badge(PAUSED), badge(health)),
+    h("td", { "data-label": "Service", "data-wide": true, title: cluster.diagnosis.evidence }, h("span", null, badge(serviceLook(cluster)), cluster.degradation && note(NETWORK_DEGRADED))),
+    h("td", { class: "now-only", "data-label": "Protection", "data-wide": true }, h("span", null, badge(protectionLook(cluster)), cluster.paused && note(PAUSED))),
     h("td", { "data-label": "Primary" }, primary ? h("span", null, primary.name, " ", h("code", { class: "quiet" }, primary.region)) : "none"),
     h("td", { "data-label": "Standbys", "data-wide": true }, h("span", null, streaming(standbys), h("span", { class: "quiet" }, mode(standbys)))),
     h("td", { class: "number", "data-label": "Lag", "data-wide": true }, h("span", null, most("lag_bytes") === null ? "–" : `${bytes(most("lag_bytes"))} · ${duration(most("lag_ms"))}`, trend && sparkline(trend.lag_bytes))),
-    h("td", { class: "number now-only", "data-label": "Last drill", "data-wide": true }, lastDrill(trend, now)),
     h("td", { class: "tags-cell", "data-label": "Tags", "data-wide": "true" }, cluster.tags?.length > 0 ? h("span", { class: "tags" }, tags(cluster.tags)) : "none"),
   );
 }
+
+const note = ({ word }) => h("span", { class: "quiet" }, word);
 
 function streaming(standbys) {
   if (standbys.length === 0) return "none";
@@ -40,11 +40,6 @@ function streaming(standbys) {
 function mode(standbys) {
   const states = standbys.map((node) => node.sync_state).filter(Boolean);
   return states.length > 0 && (states.some((state) => state === "sync" || state === "quorum") ? " synchronous" : " asynchronous");
-}
-
-function lastDrill(trend, now) {
-  if (!trend?.history_available) return "–";
-  return trend.last_drill_at ? since(trend.last_drill_at, now) : "never";
 }
 
 /** Intervals without a measurement are gaps, not zeros. */

@@ -3,6 +3,7 @@
 import { h } from "../lib/dom.js";
 import { bytes, duration } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
+import { ask } from "../lib/links.js";
 import { table } from "./what-if.js";
 
 const ROLES = {
@@ -13,6 +14,19 @@ const ROLES = {
   FAILED: { word: "Failed", icon: "down", tone: "failed" },
   UNRESPONSIVE: { word: "Unresponsive", icon: "down", tone: "failed" },
 };
+
+const POLL_MS = 5_000;
+
+/** Calls back with the group, as long as the installation is one. */
+export function watchGroup(changed, isFrozen) {
+  const poll = async () => {
+    // After a failure, the last status stays. The page reports a lost connection.
+    const { group } = isFrozen() ? {} : await ask("/group").catch(() => ({}));
+    if (group) changed(group);
+    if (group !== null) setTimeout(() => requestAnimationFrame(poll), POLL_MS);
+  };
+  poll();
+}
 
 export function members({ group }) {
   if (!group) {

@@ -18,6 +18,7 @@ export class Honeycomb {
   #layout = null;
   #regions = [];
   #width = 0;
+  #signature = "";
 
   /** @param height that few regions do not exceed, in pixels */
   constructor(holder, height) {
@@ -49,6 +50,9 @@ export class Honeycomb {
     const height = Math.max(this.#height, Math.min(460, this.#regions.length * 0.6));
     const layout = comb(this.#regions.length, this.#width, height);
     const size = `${layout.width} ${layout.columns}`;
+    const signature = [size, layout.down, ...this.#regions.map(({ region, look, nodes, simulated }) => `${region.code} ${region.name} ${look.word} ${nodes.length} ${simulated}`)].join();
+    if (signature === this.#signature) return;
+    this.#signature = signature;
     this.#layout = layout;
     this.#svg.setAttribute("width", Math.min(layout.across, this.#width));
     this.#svg.setAttribute("height", layout.down);

@@ -8,7 +8,7 @@ import { incidentPath } from "../lib/links.js";
 import { incidentLook } from "../lib/words.js";
 import { figures } from "./banners.js";
 
-export function incidentList(holder, incidents, clusters, now, emptyText = "No incidents yet. Failovers appear here with their phases, RTO and RPO.") {
+export function incidentList(holder, incidents, clusters, now, emptyText = "No incidents yet. Failovers appear here with their outage and data loss.") {
   if (incidents.length === 0) {
     showList(holder, [emptyText], String, String, (text) => h("li", { class: "nothing" }, text));
     return;

@@ -12,7 +12,6 @@ import { JobAction, Rebuild, Restart, RetryRejoin } from "./job-dialogs.js";
 const ACTIVE_POLL_MS = 1_000;
 /** An edited configuration file produces no event. */
 const IDLE_POLL_MS = 30_000;
-const FINISHED_VISIBLE_MS = 86_400_000;
 const DIALOGS = { restart: Restart, rebuild: Rebuild, rejoin: RetryRejoin, cancel: JobAction, resume: JobAction };
 const LOOKS = {
   PENDING: { word: "Pending", icon: "empty", tone: "idle" },
@@ -35,6 +34,7 @@ export class Jobs {
   #versions = [];
   #error = null;
   #trigger;
+  #openedAt = null;
   #loadedAt = 0;
   #loading = false;
 
@@ -68,7 +68,9 @@ export class Jobs {
       this.#load();
     }
     const operator = mayAct(cluster.name);
-    const visible = this.latest.filter(({ state, ended_at: ended }) => !ended || state === "FAILED" || now - Date.parse(ended) < FINISHED_VISIBLE_MS);
+    // A finished job stays only for the user who watched it. The history has the others.
+    this.#openedAt ??= now;
+    const visible = this.latest.filter(({ state, ended_at: ended }) => !ended || state === "FAILED" || Date.parse(ended) > this.#openedAt);
     show(
       this.#holder,
       this.#error && h("p", { class: "quiet" }, this.#error),

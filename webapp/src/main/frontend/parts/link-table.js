@@ -19,26 +19,34 @@ export class LinkTable {
   #error = null;
   #all = false;
   #changed;
+  #isShown;
 
-  constructor(changed, isFrozen) {
+  /** @param isShown whether the table is visible; otherwise its history is not loaded */
+  constructor(changed, isFrozen, isShown = () => true) {
     this.#changed = changed;
+    this.#isShown = isShown;
     on("change", "#links-hours", () => this.#loadHistory());
     on("click", "[data-do=all-links]", () => {
       this.#all = true;
       changed();
     });
     const poll = async () => {
-      if (!isFrozen()) await this.#load();
+      if (!isFrozen()) await this.load();
       // Hidden tabs get no animation frames, and so do not poll.
       setTimeout(() => requestAnimationFrame(poll), POLL_MS);
     };
     poll();
   }
 
-  async #load() {
+  /** Located faults have an incident banner. */
+  get unlocated() {
+    return this.#degradations.filter(({ location }) => location.regions.length === 0);
+  }
+
+  async load() {
     try {
       ({ items: this.items, degradations: this.#degradations } = await ask("/links"));
-      if (this.items.length > 0 && (this.#error || performance.now() - this.#history.at > HISTORY_POLL_MS)) await this.#loadHistory();
+      if (this.items.length > 0 && this.#isShown() && (this.#error || performance.now() - this.#history.at > HISTORY_POLL_MS)) await this.#loadHistory();
     } catch ({ message }) {
       this.items = this.items.map((link) => ({ ...link, statistics: null }));
       this.#error = message;
@@ -62,8 +70,7 @@ export class LinkTable {
   /** @param includes whether the links of a region are shown */
   draw(includes, now) {
     const links = worstLinksFirst(this.items.filter(({ regions }) => regions.some(includes)));
-    // Located faults have an incident banner.
-    const unlocated = this.#degradations.filter(({ location }) => location.regions.length === 0);
+    const { unlocated } = this;
     const shown = this.#all ? links : links.slice(0, FIRST_ROWS);
     place("links-card").hidden = links.length + unlocated.length === 0;
     show(place("links-count"), plural(links.length, "link"));

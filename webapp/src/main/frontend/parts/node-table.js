@@ -35,8 +35,10 @@ export function nodeTable(holder, place) {
       body,
     ),
   );
-  return (entries, now) =>
+  return (entries, now) => {
+    body.parentElement.classList.toggle("without-streams", entries.every(({ node }) => node.sync_state === null && node.lag_bytes === null));
     showList(body, entries, ({ node }) => node.id, ({ node, cluster }) => cluster ?? node, (entry) => row(entry, place, now));
+  };
 }
 
 /** Lists the problems of unhealthy nodes as text, because touch devices show no tooltips. */
@@ -57,7 +59,7 @@ function row({ node, cluster }, place, now) {
     h("th", { scope: "row" }, h("span", { class: "node" }, node.name), h("span", { class: "role" }, role(cluster, node))),
     h("td", { "data-label": "State", title: node.detail }, badge(look), simulatedBadge(node)),
     h("td", { "data-label": place }, place === "Region" ? h("a", { href: regionPath(node.region) }, node.region) : h("a", { href: clusterPath(cluster.name) }, cluster.name)),
-    h("td", { "data-label": "Sync" }, node.sync_state ?? "–"),
+    h("td", { "data-label": "Sync", "data-empty": !node.sync_state }, node.sync_state ?? "–"),
     number("Lag", primary ? "–" : bytes(node.lag_bytes)),
     number("Delay", primary ? "–" : duration(node.lag_ms)),
     lsn("Sent", node.sent),
@@ -74,5 +76,5 @@ function row({ node, cluster }, place, now) {
 /** A node that is down keeps its last reported role. */
 export const role = (cluster, { name, role: told }) => (told === "primary" && name !== cluster.primary ? "former primary" : told);
 
-const number = (label, content) => h("td", { class: "number", "data-label": label }, content);
-const lsn = (label, value) => h("td", { class: "number", "data-label": label, "data-wide": true }, value ? h("code", null, value) : "–");
+const number = (label, content) => h("td", { class: "number", "data-label": label, "data-empty": content === "–" }, content);
+const lsn = (label, value) => h("td", { class: "number", "data-label": label, "data-wide": true, "data-empty": !value }, value ? h("code", null, value) : "–");

@@ -9,14 +9,17 @@ const DAY_MS = 86_400_000;
 /** Loads the figures for the given number of days. */
 export const load = (days, now) => ask(`/reliability?from=${new Date(now - days * DAY_MS).toISOString()}`);
 
-export const row = (cluster) =>
+/** The API's budget covers only the monitored time, which one drill would use up on a new cluster's first day. */
+export const row = (cluster, days) => rowWith(cluster, Math.round(days * DAY_MS * (1 - cluster.objective)) - cluster.downtime_ms);
+
+const rowWith = (cluster, budgetLeftMs) =>
   h(
     "tr",
-    { "data-cluster": cluster.cluster, class: cluster.budget_left_ms < 0 ? "row-failed" : null },
+    { "data-cluster": cluster.cluster, class: budgetLeftMs < 0 ? "row-failed" : null },
     h("th", { scope: "row" }, h("a", { href: clusterPath(cluster.cluster) }, cluster.cluster)),
     h("td", { class: "number", "data-label": "Availability" }, availability(cluster)),
     h("td", { class: "number", "data-label": "Write downtime" }, duration(cluster.downtime_ms)),
-    h("td", { class: "number", "data-label": "Error budget left" }, cluster.budget_left_ms < 0 ? `exceeded by ${duration(-cluster.budget_left_ms)}` : duration(cluster.budget_left_ms)),
+    h("td", { class: "number", "data-label": "Error budget left" }, budgetLeftMs < 0 ? `exceeded by ${duration(-budgetLeftMs)}` : duration(budgetLeftMs)),
     h("td", { class: "number", "data-label": "Incidents" }, String(cluster.incidents)),
     h("td", { class: "number", "data-label": "MTTR" }, duration(cluster.mttr_ms)),
     h("td", { class: "number", "data-label": "RTO p50 / p95" }, spread(cluster.rto_ms, millis)),

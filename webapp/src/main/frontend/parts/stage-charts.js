@@ -54,7 +54,7 @@ export class StageCharts {
   }
 
   async #load() {
-    const { name, primary, nodes } = this.#cluster;
+    const { name, nodes } = this.#cluster;
     const now = this.#now();
     const range = this.#range;
     const { from, to } = range?.name ? named(range.name, now) : (range ?? { from: now - LIVE_MS, to: now });
@@ -66,8 +66,9 @@ export class StageCharts {
     if (request !== this.#request) return;
     const fixed = asOf() || (range && !range.name);
     this.#refreshAt = fixed && !error ? Infinity : performance.now() + Math.min(MAX_REFRESH_MS, Math.max(MIN_REFRESH_MS, (to - from) / POINTS));
-    // The primary has a chart only if it was a standby in this period.
-    const charts = all.filter(({ node, points }) => node !== primary || points.some((point) => point.lag_stages));
+    // A node has a chart only if it streams, or did so in this period.
+    const streams = (wanted) => nodes.some((node) => node.name === wanted && node.sync_state);
+    const charts = all.filter(({ node, points }) => streams(node) || points.some((point) => point.lag_stages));
     // Like the live charts, these start with the first sample.
     const first = Math.min(to - 60_000, ...charts.flatMap(({ points }) => points.slice(0, 1).map(({ at }) => Date.parse(at))));
     this.#update({ from: range ? from : first, to, charts, error });

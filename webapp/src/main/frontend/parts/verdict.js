@@ -19,18 +19,19 @@ const LOOKS = {
 
 /** Returns the badge for an item of the readiness API. */
 export function verdictLook({ verdict: { state }, needs_somebody: attention, unverified = [] }) {
-  if (state === "READY" && attention) return { word: "Ready for failover, with warnings", icon: "warning", tone: "warning" };
-  if (state === "READY" && unverified.length > 0) return { word: "Ready for failover, not fully verified", icon: "unknown", tone: "idle" };
-  return LOOKS[state] ?? LOOKS.CHECKING;
+  return state === "READY" ? readyLook(attention, unverified.length) : (LOOKS[state] ?? LOOKS.CHECKING);
 }
 
-/** Returns a short form of the verdict, from the summary in the live state. */
+/** Returns the verdict from the summary in the live state. */
 export function protectionLook({ readiness, paused, diagnosis }) {
   if (readiness?.watched_only || diagnosis.kind === "FOLLOWING") return LOOKS.MONITOR_ONLY;
   if (!readiness) return LOOKS.CHECKING;
-  if (paused || !readiness.now) return { ...LOOKS.NOT_READY, word: "Not protected" };
-  if (readiness.needs_somebody) return { word: "Ready, with warnings", icon: "warning", tone: "warning" };
-  return readiness.unverified > 0 ? { word: "Ready, not verified", icon: "unknown", tone: "idle" } : LOOKS.READY;
+  return paused || !readiness.now ? LOOKS.NOT_READY : readyLook(readiness.needs_somebody, readiness.unverified);
+}
+
+function readyLook(attention, unverified) {
+  if (attention) return { word: "Ready for failover, with warnings", icon: "warning", tone: "warning" };
+  return unverified > 0 ? { word: "Ready for failover, not fully verified", icon: "unknown", tone: "idle" } : LOOKS.READY;
 }
 
 const seconds = (ms) => duration(Math.ceil(ms / 1000) * 1000);

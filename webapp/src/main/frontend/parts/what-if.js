@@ -34,12 +34,12 @@ export class WhatIf {
   #describe;
   #answer = null;
 
-  constructor(path, holder, describe) {
+  constructor(path, holder, describe, periodMs = PERIOD_MS) {
     this.#path = path;
     this.#holder = holder;
     this.#describe = describe;
     this.#ask();
-    setInterval(() => document.hidden || document.body.classList.contains("frozen") || this.#ask(), PERIOD_MS);
+    setInterval(() => document.hidden || document.body.classList.contains("frozen") || this.#ask(), periodMs);
   }
 
   get answer() {

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { clustersOf, linksOf, matching, regionsOf, tagsOf, within } from "../lib/fleet.js";
-import { clusterLook } from "../lib/words.js";
+import { installationProblems } from "../lib/installation.js";
+import { clusterTone, serviceLook } from "../lib/words.js";
 
 const region = (code, domain = code) => ({ code, name: code.toUpperCase(), latitude: 0, longitude: 0, failure_domain: domain });
 const node = (name, where, state) => ({ name, region: where, state });
@@ -37,18 +38,35 @@ test("a region with a node down has failed only if no other node responds", () =
   for (const state of ["DOWN", "UNREACHABLE", "STALE", "MAINTENANCE"]) assert.equal(word(state), "Down");
 });
 
-test("a cluster is healthy only if it can fail over", () => {
+test("a cluster ranks as good only if it can fail over", () => {
   const one = cluster("one", "HEALTHY", "one-a", []);
-  const word = (more) => clusterLook({ ...one, ...more }).word;
-  assert.equal(word({ readiness: null }), "Healthy");
-  assert.equal(word({ readiness: { now: true } }), "Healthy");
-  assert.equal(word({ readiness: { now: false } }), "Cannot fail over");
-  assert.equal(word({ readiness: { now: false, watched_only: true } }), "Healthy");
-  assert.equal(word({ readiness: { watched_only: true, clients_misrouted: true } }), "Clients misrouted");
-  assert.equal(word({ paused: true, readiness: { now: false } }), "Paused");
-  assert.equal(word({ diagnosis: { kind: "DEGRADED" }, paused: true }), "Degraded");
-  assert.equal(word({ diagnosis: { kind: "FOLLOWING" }, readiness: { now: false } }), "Standby cluster");
-  assert.equal(clusterLook(cluster("copy", "FOLLOWING", null, [])).tone, "good");
+  const tone = (more) => clusterTone({ ...one, ...more });
+  for (const readiness of [null, { now: true }, { now: false, watched_only: true }]) assert.equal(tone({ readiness }), "good");
+  for (const more of [{ readiness: { now: false } }, { paused: true }, { diagnosis: { kind: "DEGRADED" } }]) assert.equal(tone(more), "warning");
+  assert.equal(tone({ readiness: { watched_only: true, clients_misrouted: true } }), "failed");
+  assert.equal(tone({ diagnosis: { kind: "FOLLOWING" }, readiness: { now: false } }), "good");
+});
+
+test("the service says only whether writes work", () => {
+  const word = (kind, readiness) => serviceLook({ diagnosis: { kind }, readiness }).word;
+  assert.equal(word("DEGRADED", { now: false }), "Writes work");
+  assert.equal(word("HEALTHY", { clients_locked_out: true }), "Some clients cannot write");
+  for (const kind of ["PRIMARY_DEAD", "NO_PRIMARY", "COMMITS_STALLED", "WRITES_STALLED"]) assert.equal(word(kind, { clients_misrouted: true }), "Writes are down");
+  for (const kind of ["PRIMARY_SUSPECTED", "PRIMARY_UNREACHABLE", "TWO_PRIMARIES", "UNKNOWN"]) assert.equal(word(kind), "Writes are not verified");
+});
+
+test("a region is not blamed for a standby elsewhere, but for its own lost member", () => {
+  const state = { regions: [region("a")], clusters: [cluster("one", "DEGRADED", "one-a", [node("one-a", "a", "PRIMARY")])] };
+  assert.equal(regionsOf(state)[0].look.word, "Healthy");
+  assert.equal(regionsOf(state, { members: [{ region: "a", role: "UNRESPONSIVE" }] })[0].look.word, "Needs attention");
+});
+
+test("a lost member, instance or link needs attention", () => {
+  const causes = (observers, group, links = []) => installationProblems({ observers, incidents: [] }, group, { links, unlocated: [] }).map(({ cause }) => cause);
+  const lost = [{ name: "fd3", lost: true }];
+  assert.deepEqual(causes([{ name: "fd1" }], { tolerant: true }), []);
+  assert.deepEqual(causes(lost, { tolerant: false, summary: "fd3 does not respond." }), ["fd3 does not respond."]);
+  assert.deepEqual(causes(lost, null, [{ statistics: { state: "DEGRADED" } }]), ["Instance fd3 does not respond.", "1 link between regions is degraded."]);
 });
 
 test("the worst cluster comes first", () => {

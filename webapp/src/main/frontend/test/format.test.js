@@ -21,7 +21,7 @@ test("the figures on an axis of durations are in one unit, and so fit its room",
 });
 
 test("whole milliseconds of phases", () => {
-  assert.equal(millis(2_480.4), "2\u202f480 ms");
+  assert.deepEqual([millis(14.4), millis(2_480.4), millis(null)], ["14 ms", "2.5 s", "–"]);
   assert.equal(millis(121_752), "2 min 1 s");
 });
 

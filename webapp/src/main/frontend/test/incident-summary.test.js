@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { millis } from "../lib/format.js";
-import { cause, loss, mergedEvents, mergedPhases, nextAction, outage } from "../lib/incident-summary.js";
+import { cause, loss, mergedEvents, mergedPhases, nextAction, outage, takeover } from "../lib/incident-summary.js";
 
 const phase = (name, ms, reason = name) => ({ phase: name, elapsed_ms: ms, at: new Date(ms).toISOString(), reason });
 const FAILOVER = { state: "RESOLVED", ended_at: new Date(30_000).toISOString(), new_primary: "b", rto_ms: 4000, rpo_bytes: 0, loss_excluded: true, phases: [phase("SUSPECTED", 0, "a is slow")] };
@@ -57,4 +57,11 @@ test("the next action is not None while a dependent is missing", () => {
   assert.match(after("RETURNED", "NOT_RETURNED"), /have not returned/);
   assert.match(after("WAITING"), /remaining dependents/);
   assert.equal(after("RETURNED", "REMOVED"), "None.");
+});
+
+test("an open incident names the problem that keeps it open, and a change of the leader", () => {
+  const open = { ...FAILOVER, awaiting_protection: true };
+  assert.equal(nextAction(open, 0, [], { cause: "crm1 is down", advice: "Start it." }), "crm1 is down. Start it.");
+  assert.match(takeover([{ type: "incident.confirmed", payload: { takeover_ms: 8_100 } }]), /took over after 8.1 s/);
+  assert.equal(takeover([{ type: "incident.confirmed", payload: {} }]), false);
 });

@@ -88,7 +88,7 @@ test("an ended incident stays open until the cluster is protected and the loss i
 
 test("only a closed incident without data loss is green", () => {
   const looks = (value) => incidentLooks(value, BEGUN).map(({ word, tone }) => `${word}: ${tone}`);
-  assert.deepEqual(looks({ ...unprotected, ...unreviewed }), ["Review data loss: failed", "Not protected yet: warning"]);
+  assert.deepEqual(looks({ ...unprotected, ...unreviewed }), ["Review data loss: failed", "Still open: warning"]);
   assert.deepEqual(looks({ ...suspected, awaiting_protection: true, loss_unreviewed: true }), ["Active: failed", "Review data loss: failed"]);
   assert.deepEqual(looks({ ...incident("1"), loss_review: { note: "Restored" } }), ["Loss reviewed: idle"]);
   assert.deepEqual(looks(incident("1")), ["Resolved: good"]);

@@ -4,7 +4,7 @@ import { linksOf, regionsOf } from "../lib/fleet.js";
 import { headline, unrecoveredReason, waits } from "../lib/incidents.js";
 import { historyBars, withHealth } from "../lib/network.js";
 import { problemsOf } from "../lib/situation.js";
-import { clusterLook, incidentLook } from "../lib/words.js";
+import { clusterTone, incidentLook } from "../lib/words.js";
 
 const degradation = { location: { scope: "REGION", regions: ["r3"], name: "" }, cause: "Slow.", effect: "Slow commits.", action: "Evacuate r3." };
 const nodes = [{ name: "a", region: "r3", state: "PRIMARY" }, { name: "b", region: "r1", state: "STREAMING" }];
@@ -14,8 +14,8 @@ const link = (regions, state) => ({ regions, statistics: { state } });
 test("a degraded region and its clusters do not show as healthy", () => {
   const regions = regionsOf({ regions: [{ code: "r1" }, { code: "r3" }], clusters: [cluster] });
   assert.deepEqual(regions.map(({ region, look }) => `${region.code} ${look.word}`), ["r3 Network degraded", "r1 Healthy"]);
-  assert.equal(clusterLook(cluster).word, "Network degraded");
-  assert.equal(clusterLook({ ...cluster, diagnosis: { kind: "PRIMARY_DEAD" } }).word, "Primary down");
+  assert.equal(clusterTone(cluster), "warning");
+  assert.equal(clusterTone({ ...cluster, diagnosis: { kind: "PRIMARY_DEAD" } }), "failed");
 });
 
 test("the evacuation is offered only while the primary is in the region", () => {

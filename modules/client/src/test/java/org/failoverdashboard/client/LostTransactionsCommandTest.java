@@ -33,10 +33,9 @@ class LostTransactionsCommandTest extends ClientFixture {
   @Test
   void clusterNameArgumentSelectsUnreviewedDataLoss() {
     run(0, "lost-transactions b");
-    assertThat(out)
-        .contains("At least 66 lost transactions on a", "not protected yet, review data loss");
+    assertThat(out).contains("At least 66 lost transactions on a", "still open, review data loss");
     run(0, "history");
-    assertThat(out).contains("not protected yet, review data loss").doesNotContain("resolved");
+    assertThat(out).contains("still open, review data loss").doesNotContain("resolved");
   }
 
   @Test

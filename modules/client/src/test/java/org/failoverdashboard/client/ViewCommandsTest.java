@@ -23,13 +23,42 @@ class ViewCommandsTest extends ClientFixture {
     assertThat(out)
         .isEqualTo(
             """
-            CLUSTER  STATE     PRIMARY  REGION  STREAMING  MAX LAG  FAILOVER
-            billing  degraded  a        fra     1/2        1.5 KiB  not ready
+            CLUSTER  SERVICE      PRIMARY  REGION  STREAMING  MAX LAG  PROTECTION
+            billing  writes work  a        fra     1/2        1.5 KiB  not ready for failover
             """);
     run(0, "list --tag production");
     assertThat(out).isEqualTo("No clusters found.\n");
     run(1, "list biling");
     run(3, "readiness");
+  }
+
+  @Test
+  void checkListsOpenItemsAndExitsWithThreeUnlessTheyAreSkipped() {
+    respond(
+        "/checklist",
+        """
+        200 {'items':[{'id':'https','done':true,'finding':'Fine.'},
+         {'id':'drill','cluster':'billing','done':false,'finding':'No drill.','fix':'Run one.'}]}
+        """);
+
+    run(3, "check");
+    assertThat(out)
+        .contains("1 of 2 items are done.", "billing/drill: No drill.\n  Fix: Run one.")
+        .doesNotContain("Fine");
+    run(0, "check --skip drill");
+    assertThat(out).contains("Skipped: billing/drill").doesNotContain("Fix");
+    run(0, "check --skip billing/drill -o json");
+    assertThat(out).contains("\"skipped\" : true");
+    run(2, "check --skip dril");
+  }
+
+  @Test
+  void createKeyPrintsOnlyTheSecret() {
+    respond("/keys", "201 {'key':{'name':'ann'},'secret':'fdk_1'}");
+
+    run(0, "create-key ann --roles viewer,operator:billing");
+    assertThat(out).isEqualTo("fdk_1\n");
+    assertThat(requests.getLast().body()).contains("'grants':['viewer','operator:billing']");
   }
 
   @Test
@@ -194,7 +223,7 @@ class ViewCommandsTest extends ClientFixture {
     for (String command : List.of("list", "show billing")) {
       run(0, command);
       assertThat(out)
-          .contains("network degraded")
+          .contains("writes work")
           .doesNotContain("healthy")
           .containsOnlyOnce("Region fra is degraded. Commits are slow. Evacuate fra.");
     }

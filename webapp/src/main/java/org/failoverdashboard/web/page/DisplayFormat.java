@@ -95,10 +95,10 @@ public class DisplayFormat {
       return constant(incident.state());
     }
     if (!incident.lossUnreviewed()) {
-      return "Open: not protected yet";
+      return "Open: the cluster has not recovered fully";
     }
     return "Open: data loss not reviewed"
-        + (incident.awaitingProtection() ? ", not protected yet" : "");
+        + (incident.awaitingProtection() ? ", the cluster has not recovered fully" : "");
   }
 
   /** Returns an incident's headline. It says "Failover" only if the primary changed. */

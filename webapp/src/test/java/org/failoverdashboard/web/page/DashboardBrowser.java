@@ -110,6 +110,11 @@ final class DashboardBrowser implements AutoCloseable {
     find("#actions [data-do=" + action + "]").click();
   }
 
+  /** Opens the overview's network, instances, incidents and events. */
+  void openDetails() {
+    find("#details > summary").click();
+  }
+
   void selectInUserMenu(String action) {
     find("#user-menu summary").click();
     find("#user-menu [data-do=" + action + "]").click();

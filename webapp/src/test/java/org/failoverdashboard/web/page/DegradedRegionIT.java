@@ -102,6 +102,7 @@ final class DegradedRegionIT {
         new DashboardBrowser(dashboard.program(), BrowserProfile.LIGHT)) {
       browser.signIn("/").awaitLive();
       assertThat(browser.find("#clusters")).containsText("Network degraded");
+      browser.openDetails();
       assertThat(browser.find("#links [data-link-state=DEGRADED]").first()).isVisible();
       assertThat(browser.find("#incidents")).containsText("expected pause");
       browser.checkPageAtAllWidths("degraded-overview");

@@ -47,7 +47,21 @@ final class FirstScreenIT extends BrowserFaultTestBase {
     dashboardBrowser.assertOnFirstScreen("healthy", "#verdict", ".next-step", "#topology .box");
 
     dashboardBrowser.open("/");
-    dashboardBrowser.assertOnFirstScreen("healthy-overview", "#attention");
+    assertThat(page.locator("#map canvas").first()).isVisible();
+    dashboardBrowser.assertOnFirstScreen("healthy-overview", "#headline", "#clusters tr");
+    assertThat(page.locator("#filter")).isHidden();
+    assertThat(page.locator(".comb-card")).isHidden();
+    // Earlier tests may have left the banners of their incidents.
+    assertThat(
+            (Integer)
+                page.evaluate(
+                    """
+                    () => Math.round(document.querySelector("main").getBoundingClientRect().bottom
+                      - document.querySelector("#headline").getBoundingClientRect().top
+                      + document.querySelector(".bar").offsetHeight + 14)
+                    """))
+        .as("height of the healthy overview")
+        .isLessThanOrEqualTo(900);
     assertThat(page.locator("tr[data-cluster=orders] .sparkline")).containsText("Highest lag");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
@@ -98,7 +112,7 @@ final class FirstScreenIT extends BrowserFaultTestBase {
       dashboardBrowser.open("/");
       assertThat(page.locator("#attention")).containsText("no password supplied");
       dashboardBrowser.assertOnFirstScreen(
-          "rejoin-failing-overview", "#attention [data-key=orders]");
+          "rejoin-failing-overview", "#attention [data-key=orders]", "#attention [data-do=rejoin]");
       page.locator("#attention [data-do=rejoin]").click();
       assertThat(page.locator("dialog[open]")).isVisible();
     } finally {

@@ -182,7 +182,7 @@ final class HistoricalViewIT {
 
     assertThat(browser().find("#past-notice")).containsText("UTC");
     assertThat(browser().find("#past-notice")).containsText("Europe/Berlin");
-    assertThat(browser().find("#badges")).containsText("Primary down");
+    assertThat(browser().find("#badges")).containsText("Writes are down");
     assertThat(browser().find("#actions button")).hasCount(0);
     assertThat(browser().find("#verdict")).isHidden();
     browser().checkPage("cluster-past");

@@ -68,10 +68,9 @@ final class IncidentBannersIT extends BrowserTestBase {
     messageFixture.addSimulatedOutage();
     openWithFakeSocket();
     String region = messageFixture.firstRegion();
+    dashboardBrowser.open("/?text=" + region);
 
-    Locator downCounter = dashboardBrowser.find("#counters [data-key='Nodes down']");
-    assertThat(downCounter).containsText("1 simulated");
-    assertThat(downCounter).not().hasClass(Pattern.compile(".*count-failed.*"));
+    assertThat(dashboardBrowser.find("#headline")).containsText("Writes work");
     Locator cell = dashboardBrowser.find(".cell[data-region='" + region + "']");
     assertThat(cell).hasClass(Pattern.compile(".*simulated.*"));
     assertThat(cell).containsText("simulated outage");

@@ -81,12 +81,12 @@ final class IncidentReportIT extends BrowserFaultTestBase {
       id = system.awaitEndedIncident(oldPrimary).path("id").asText();
       dashboardBrowser.signIn("/incidents").awaitLive();
       assertThat(dashboardBrowser.find("#list [data-id='" + id + "']"))
-          .containsText(Pattern.compile("Review data loss.*Not protected yet.*Failover"));
+          .containsText(Pattern.compile("Review data loss.*Still open.*Failover"));
       checkPage("incidents-open");
       dashboardBrowser.open("/incidents/" + id + "/report");
       assertThat(dashboardBrowser.find(".facts [data-key=kind]")).hasText("Failover");
       assertThat(dashboardBrowser.find(".facts [data-key=state]"))
-          .hasText("Open: data loss not reviewed, not protected yet");
+          .hasText("Open: data loss not reviewed, the cluster has not recovered fully");
       dashboardBrowser.open("/incidents/" + id + "#loss-review").awaitLive();
       assertThat(dashboardBrowser.find("#protection")).isVisible();
       assertThat(dashboardBrowser.find("#summary"))
@@ -97,7 +97,7 @@ final class IncidentReportIT extends BrowserFaultTestBase {
     } finally {
       replication.heal();
     }
-    system.awaitCondition("protection", () -> !badges.innerText().contains("Not protected yet"));
+    system.awaitCondition("protection", () -> !badges.innerText().contains("Still open"));
     assertThat(oldPrimary.streamsFrom(system.catalog().primary().orElseThrow())).isTrue();
     assertThat(badges).hasText("Review data loss");
     system.awaitCondition("the loss alert", this::hasLossAlert);

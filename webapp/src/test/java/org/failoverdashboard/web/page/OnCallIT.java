@@ -62,10 +62,10 @@ final class OnCallIT extends BrowserFaultTestBase {
       dialog.locator("[data-do=order]").click();
       assertThat(dialog.locator("[data-state=COMPLETED]")).isVisible();
       dialog.locator("a[href*='/incidents/']").click();
-      assertThat(dashboardBrowser.find("#figures [data-key=RPO]"))
-          .containsText(Pattern.compile("loss possible|at least"));
+      assertThat(dashboardBrowser.find("#summary [data-key='Lost transactions']"))
+          .containsText(Pattern.compile("cannot be ruled out|at least|lost transaction"));
       assertVisibleAtAllWidths(
-          "on-call-not-proved", dashboardBrowser.find("#figures [data-key=RPO]"));
+          "on-call-not-proved", dashboardBrowser.find("#summary [data-key='Lost transactions']"));
     } finally {
       silentPrimary.server().resume();
     }
@@ -84,10 +84,8 @@ final class OnCallIT extends BrowserFaultTestBase {
       Locator banner = dashboardBrowser.find(OPEN_INCIDENT_SELECTOR + ":has-text('orders')");
       assertThat(banner).containsText("Action required");
       assertThat(banner).containsText("writes are stalled on " + primary.name());
-      assertThat(dashboardBrowser.find("#counters [data-key='Active incidents']"))
-          .containsText("1");
+      assertThat(dashboardBrowser.find("#headline")).containsText("Writes are down: 1 cluster");
       assertThat(page).hasTitle(Pattern.compile("\\(1\\) .*"));
-      assertThat(dashboardBrowser.find("#regions-wrong")).containsText(primary.region());
       assertThat(downtime()).isGreaterThan(before);
       assertVisibleAtAllWidths("on-call-stalled", banner.locator("[data-key=act]"));
       banner.locator("[data-do=take]").click();
@@ -170,11 +168,11 @@ final class OnCallIT extends BrowserFaultTestBase {
     SqlClient.on(standby).execute("select pg_wal_replay_pause()");
     try {
       Locator row = dashboardBrowser.find("tr[data-cluster=catalog]");
-      assertThat(row.locator("[data-label=Protection]")).hasText("Not protected");
+      assertThat(row.locator("[data-label=Protection]")).hasText("Not ready for failover");
       assertThat(dashboardBrowser.find("#attention [data-key=catalog]")).containsText("paused");
-      assertThat(dashboardBrowser.find("#counters [data-key='Ready for failover']"))
-          .containsText("1 of 2");
-      assertVisibleAtAllWidths("on-call-not-ready", row.locator("[data-label=State] .badge"));
+      assertThat(dashboardBrowser.find("#headline"))
+          .containsText("Not ready for failover: 1 cluster");
+      assertVisibleAtAllWidths("on-call-not-ready", row.locator("[data-label=Service] .badge"));
     } finally {
       SqlClient.on(standby).execute("select pg_wal_replay_resume()");
     }
@@ -189,9 +187,9 @@ final class OnCallIT extends BrowserFaultTestBase {
     client.postYaml(IMPORT_PATH, system.externalInventory());
     try {
       dashboardBrowser.signIn("/").awaitLive();
-      Locator state = dashboardBrowser.find("tr[data-cluster=far] [data-label=State]");
+      Locator state = dashboardBrowser.find("tr[data-cluster=far] [data-label=Service]");
       assertThat(dashboardBrowser.find("tr[data-cluster=far] [data-label=Protection]"))
-          .hasText("Not protected");
+          .hasText("Not ready for failover");
       assertThat(state).hasAttribute("title", "far-1 accepts writes and has no standby");
       assertVisibleAtAllWidths("on-call-alone-from-the-start", state.locator(".badge"));
     } finally {
@@ -216,10 +214,11 @@ final class OnCallIT extends BrowserFaultTestBase {
     dashboardBrowser.open("/").awaitLive();
     Locator notice = dashboardBrowser.find("[data-paused=orders]");
     assertThat(notice).containsText(Pattern.compile("until .*Set by admin: moving the site"));
-    assertThat(dashboardBrowser.find("#counters [data-key='Clusters paused']")).containsText("1");
+    assertThat(dashboardBrowser.find("tr[data-cluster=orders] [data-label=Protection]"))
+        .containsText("Paused");
     assertVisibleAtAllWidths(
         "on-call-paused",
-        dashboardBrowser.find("tr[data-cluster=orders] [data-label=State] .badge"));
+        dashboardBrowser.find("tr[data-cluster=orders] [data-label=Service] .badge"));
 
     String expiresAt = system.time().now().plusSeconds(5).toString();
     String renewalJson = "{\"reason\": \"almost done\", \"until\": \"" + expiresAt + "\"}";
@@ -227,6 +226,7 @@ final class OnCallIT extends BrowserFaultTestBase {
     assertThat(system.dashboard().client().send("POST", path, renewalJson).status()).isEqualTo(200);
 
     assertThat(notice).hasCount(0);
+    dashboardBrowser.openDetails();
     assertThat(dashboardBrowser.find("#events"))
         .containsText("the duration set by admin has expired");
     assertThat(dashboardBrowser.errors()).isEmpty();
@@ -245,7 +245,7 @@ final class OnCallIT extends BrowserFaultTestBase {
     assertThat(banner.locator("[data-key=act]")).hasText("Resume automatic actions …");
     banner.locator("h2 a").click();
     Locator currentStatus = dashboardBrowser.find("#present");
-    assertThat(currentStatus).containsText("Primary down");
+    assertThat(currentStatus).containsText("Writes are down");
     assertThat(currentStatus.locator("[data-box='" + deadPrimary.name() + "']"))
         .containsText("Down");
     assertThat(dashboardBrowser.find("#player .said")).not().containsText("Healthy");
@@ -254,7 +254,7 @@ final class OnCallIT extends BrowserFaultTestBase {
     dashboardBrowser.find("#acts [data-key=act]").click();
     dialog("pause").locator("[name=reason]").fill("shops have to sell");
     dialog("pause").locator("[type=submit]").click();
-    assertThat(dashboardBrowser.find("#badges")).not().containsText("Primary down");
+    assertThat(dashboardBrowser.find("#badges")).not().containsText("Writes are down");
     assertThat(dashboardBrowser.find("#verdict [data-verdict]"))
         .not()
         .containsText("Action required");

@@ -94,7 +94,7 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     try {
       dashboardBrowser.signIn("/clusters/catalog").awaitLive();
       deadPrimary.server().killHost();
-      assertThat(dashboardBrowser.find("#badges")).containsText("Primary down");
+      assertThat(dashboardBrowser.find("#badges")).containsText("Writes are down");
       dashboardBrowser.startAction("failover");
       Locator dialog = page.locator("dialog[data-order=failover]");
       assertBlocked(dialog);

@@ -59,11 +59,11 @@ final class PageContentIT extends BrowserFaultTestBase {
   }
 
   @Test
-  void overviewShowsFrozenStandbyInMapGridAndCounters() {
+  void overviewShowsFrozenStandbyInMapTableAndProblems() {
     LabNode standby = standbyOf(system.catalog());
     dashboardBrowser.signIn("/").awaitLive();
-    assertThat(counter("Clusters healthy")).containsText("2 of 2");
-    assertThat(counter("Nodes serving")).containsText("5 of 5");
+    assertThat(dashboardBrowser.find("#headline")).containsText("Writes work: all 2 clusters");
+    dashboardBrowser.openDetails();
     assertThat(dashboardBrowser.find("#events li time").first()).isVisible();
     assertThat(dashboardBrowser.find("#observers li").first()).containsText("Monitoring");
     awaitOnMap("good", true);
@@ -71,11 +71,10 @@ final class PageContentIT extends BrowserFaultTestBase {
 
     standby.server().pause();
     try {
-      assertThat(counter("Nodes down")).containsText("1");
-      assertThat(counter("Clusters healthy")).containsText("1 of 2");
-      assertThat(dashboardBrowser.find(".cell").first())
-          .hasAttribute("data-region", standby.region());
-      assertThat(dashboardBrowser.find(".cell").first()).hasAttribute("data-look", "Down");
+      assertThat(dashboardBrowser.find("#attention [data-key=catalog]"))
+          .containsText(Pattern.compile("Writes work.*" + standby.name()));
+      assertThat(dashboardBrowser.find("#headline"))
+          .containsText("Not ready for failover: 1 cluster");
       assertThat(dashboardBrowser.find("#clusters tr").first()).containsText("0 of 1 streaming");
       awaitOnMap("failed", true);
       assertThat(dashboardBrowser.find("#map"))
@@ -260,6 +259,7 @@ final class PageContentIT extends BrowserFaultTestBase {
   @Test
   void timesUseSelectedTimeZone() {
     dashboardBrowser.signIn("/").awaitLive();
+    dashboardBrowser.openDetails();
     dashboardBrowser.selectInUserMenu("freeze");
     Locator time = dashboardBrowser.find("#events li time").first();
     Instant timestamp = Instant.parse(time.getAttribute("datetime"));
@@ -278,7 +278,7 @@ final class PageContentIT extends BrowserFaultTestBase {
   void wallDisplayHasNoControls() {
     dashboardBrowser.signIn("/?kiosk").awaitLive();
 
-    assertThat(dashboardBrowser.find(".cell").first()).isVisible();
+    assertThat(dashboardBrowser.find("#headline")).isVisible();
     assertThat(dashboardBrowser.find("#link")).containsText("Live");
     assertThat(dashboardBrowser.find("nav")).isHidden();
     assertThat(dashboardBrowser.find("#filter")).isHidden();
@@ -306,10 +306,6 @@ final class PageContentIT extends BrowserFaultTestBase {
 
   private int countPixels(String color) {
     return (Integer) page.evaluate(COUNT_PIXELS_SCRIPT, color);
-  }
-
-  private Locator counter(String name) {
-    return dashboardBrowser.find("#counters [data-key='" + name + "']");
   }
 
   private Locator nodeBox(LabNode node) {

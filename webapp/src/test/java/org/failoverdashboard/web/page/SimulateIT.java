@@ -99,6 +99,7 @@ final class SimulateIT {
     assertThat(dashboardBrowser.find("#map"))
         .not()
         .hasAttribute("aria-label", Pattern.compile(".*simulated.*"));
+    dashboardBrowser.openDetails();
     assertThat(dashboardBrowser.find("#events [data-type='simulation.ended']").first()).isVisible();
     dashboardBrowser.open("/clusters/catalog/replication").awaitLive();
     assertThat(node).hasAttribute("data-state", "STREAMING");

@@ -107,7 +107,7 @@ final class Fields {
   /** The API keeps the state RESOLVED while an incident still needs attention. */
   static String incidentState(JsonNode incident) {
     return (incident.path("awaiting_protection").asBoolean()
-            ? "not protected yet"
+            ? "still open"
             : label(incident, "state"))
         + (incident.path("loss_unreviewed").asBoolean() ? ", review data loss" : "");
   }
@@ -125,20 +125,17 @@ final class Fields {
         .collect(Collectors.joining());
   }
 
-  /** Returns the diagnosis, unless the servers work and the routes or the network do not. */
-  static String clusterState(JsonNode cluster) {
-    String diagnosis = label(cluster, "diagnosis/kind");
-    if (diagnosis.matches("healthy|degraded")
-        && cluster.at("/readiness/clients_misrouted").asBoolean()) {
-      return "clients misrouted";
-    }
-    if (diagnosis.matches("healthy|degraded")
-        && cluster.at("/readiness/clients_locked_out").asBoolean()) {
-      return "clients locked out";
-    }
-    return diagnosis.matches("healthy|following") && cluster.hasNonNull("degradation")
-        ? "network degraded"
-        : diagnosis;
+  /** Says whether writes work, in the words of the pages and notifications. */
+  static String service(JsonNode cluster) {
+    boolean excludesClients =
+        cluster.at("/readiness/clients_misrouted").asBoolean()
+            || cluster.at("/readiness/clients_locked_out").asBoolean();
+    return switch (text(cluster, "diagnosis/kind")) {
+      case "HEALTHY", "DEGRADED" -> excludesClients ? "some clients cannot write" : "writes work";
+      case "COMMITS_STALLED", "WRITES_STALLED", "PRIMARY_DEAD", "NO_PRIMARY" -> "writes are down";
+      case "FOLLOWING" -> "standby cluster";
+      default -> "writes are not verified";
+    };
   }
 
   static String degradation(JsonNode cluster) {

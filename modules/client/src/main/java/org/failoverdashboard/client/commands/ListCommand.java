@@ -1,7 +1,6 @@
 package org.failoverdashboard.client.commands;
 
 import static org.failoverdashboard.client.commands.Fields.formatLines;
-import static org.failoverdashboard.client.commands.Fields.label;
 import static org.failoverdashboard.client.commands.Fields.size;
 import static org.failoverdashboard.client.commands.Fields.text;
 
@@ -68,7 +67,7 @@ final class ListCommand extends ViewCommand {
   @Override
   String render(JsonNode view) {
     Table table =
-        new Table("CLUSTER", "STATE", "PRIMARY", "REGION", "STREAMING", "MAX LAG", "FAILOVER");
+        new Table("CLUSTER", "SERVICE", "PRIMARY", "REGION", "STREAMING", "MAX LAG", "PROTECTION");
     for (JsonNode cluster : view.path("clusters")) {
       String primary = text(cluster, "primary");
       String region = "";
@@ -91,14 +90,13 @@ final class ListCommand extends ViewCommand {
               .orElse("");
       table.add(
           text(cluster, "name"),
-          Fields.clusterState(cluster),
+          Fields.service(cluster),
           primary,
           region,
           streamingCount + "/" + standbys.size(),
           maxLag,
-          cluster.path("paused").asBoolean()
-              ? "paused"
-              : label(cluster, "verdict/state") + ReadinessCommand.qualifier(cluster));
+          ReadinessCommand.protection(cluster)
+              + (cluster.path("paused").asBoolean() ? " (paused)" : ""));
     }
     StringBuilder output = new StringBuilder(table.orElse("No clusters found."));
     for (JsonNode cluster : view.path("clusters")) {

@@ -58,8 +58,9 @@ record Progress(
         "Status: "
             + label(operation, "state")
             + optionalLine("Result: ", text(operation, "outcome"))
-            + optionalLine("Expected outage: ", duration(operation, "expected_outage_ms"))
-            + optionalLine("Measured outage: ", duration(operation, "outage_ms"))
+            + (operation.hasNonNull("outage_ms")
+                ? optionalLine("Measured outage: ", duration(operation, "outage_ms"))
+                : optionalLine("Expected outage: ", duration(operation, "expected_outage_ms")))
             + (state.equals("AWAITS_APPROVAL")
                 ? optionalLine(
                     "A second operator must approve it in the dashboard before ",

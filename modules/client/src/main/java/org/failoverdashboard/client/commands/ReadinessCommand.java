@@ -49,11 +49,11 @@ final class ReadinessCommand extends ViewCommand {
   }
 
   private static String formatSummary(List<JsonNode> clusters) {
-    Table table = new Table("CLUSTER", "FAILOVER", "FINDINGS", "REASON");
+    Table table = new Table("CLUSTER", "PROTECTION", "FINDINGS", "REASON");
     for (JsonNode readiness : clusters) {
       table.add(
           text(readiness, "cluster"),
-          label(readiness, "verdict/state") + qualifier(readiness),
+          protection(readiness),
           Integer.toString(readiness.path("findings").size()),
           text(readiness, "verdict/reason"));
     }
@@ -67,10 +67,20 @@ final class ReadinessCommand extends ViewCommand {
     return view;
   }
 
-  static String qualifier(JsonNode item) {
-    if (!text(item, "verdict/state").equals("READY")) {
-      return "";
-    }
+  /** Names the verdict in the words of the pages. */
+  static String protection(JsonNode item) {
+    return switch (text(item, "verdict/state")) {
+      case "READY" -> "ready for failover" + qualifier(item);
+      case "NOT_READY" -> "not ready for failover";
+      case "MONITOR_ONLY" -> "monitored only";
+      case "UNCONFIRMED" -> "primary failure not confirmed";
+      case "WAITING" -> "waiting for the primary to return";
+      case "IN_PROGRESS" -> "role change in progress";
+      default -> label(item, "verdict/state");
+    };
+  }
+
+  private static String qualifier(JsonNode item) {
     if (item.path("needs_somebody").asBoolean()) {
       return ", with warnings";
     }

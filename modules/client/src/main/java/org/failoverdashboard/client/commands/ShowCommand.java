@@ -137,17 +137,14 @@ final class ShowCommand extends ViewCommand {
                 + " (term "
                 + text(view, "term")
                 + (view.path("paused").asBoolean() ? ", paused)" : ")"));
-    summary.add("State:", Fields.clusterState(view) + ": " + text(view, "diagnosis/evidence"));
+    summary.add("Service:", Fields.service(view) + ": " + text(view, "diagnosis/evidence"));
     if (view.hasNonNull("degradation")) {
       summary.add("Network:", Fields.degradation(view));
     }
     summary.add(
-        "Failover:",
+        "Protection:",
         view.hasNonNull("verdict")
-            ? label(view, "verdict/state")
-                + ReadinessCommand.qualifier(view)
-                + ": "
-                + text(view, "verdict/reason")
+            ? ReadinessCommand.protection(view) + ": " + text(view, "verdict/reason")
             : "");
     if (view.hasNonNull("job")) {
       addJob(summary, view.path("job"));

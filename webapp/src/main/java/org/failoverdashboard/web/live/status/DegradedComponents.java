@@ -17,6 +17,7 @@ import org.failoverdashboard.failover.api.FailoverCapability;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.monitoring.api.InstanceLoad;
+import org.failoverdashboard.monitoring.api.sharing.GroupMonitor;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.web.live.status.DashboardState.Degraded;
 
@@ -30,6 +31,7 @@ public class DegradedComponents {
   @Inject private FailoverCapability capability;
   @Inject private CircuitBreakerService circuitBreaker;
   @Inject private InstanceLoad load;
+  @Inject private GroupMonitor group;
   @Inject private Time time;
 
   private final HistoryGap historyGap = new HistoryGap();
@@ -45,14 +47,18 @@ public class DegradedComponents {
     List<Degraded> components = new ArrayList<>();
     ControlDatabase.Status status = database.status();
     if (status.state() != ControlDatabase.State.READY) {
-      components.add(new Degraded("control_database", describeImpact() + " " + status.reason()));
+      components.add(
+          new Degraded("control_database", describeCause(status) + " " + describeImpact()));
     }
     if (!redis.available()) {
       components.add(
           new Degraded(
               "redis",
-              "Redis is unavailable. Monitoring and failover continue, but other"
-                  + " instances cannot see this instance's live state."));
+              "Other instances cannot see this instance's live state, because %s. Monitoring and failover continue."
+                  .formatted(
+                      group.status().isPresent()
+                          ? "the control primary relays it and cannot be reached"
+                          : "Redis is unavailable")));
     }
     if (status.state() == ControlDatabase.State.READY) {
       capability
@@ -79,6 +85,10 @@ public class DegradedComponents {
         .ifPresent(components::add);
     degraded = List.copyOf(components);
     return degraded;
+  }
+
+  private String describeCause(ControlDatabase.Status status) {
+    return ControlDatabaseOutage.describe(status, group.status().orElse(null));
   }
 
   private String describeImpact() {
