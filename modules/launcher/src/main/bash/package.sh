@@ -42,6 +42,23 @@ make_liberty() {
   rm -rf "$work"
 }
 
+# make_manual DIRECTORY: copies the manual. Links to shipped files follow them, and other links to the sources become text.
+make_manual() {
+  local page up pattern
+  cp -R "$REPO/README.md" "$REPO/docs" "$1"
+  cp "$REPO/modules/failover/src/main/bash/rejoin.sh" "$REPO/modules/regions/src/main/sql/roles.sql" "$REPO/SECURITY.md" "$1/docs"
+  sed -i -E 's#\[([^]]*)\]\(CONTRIBUTING\.md[^)]*\)#\1#g' "$1/README.md"
+  sed -i 's#](docs/#](#g' "$1/docs/SECURITY.md"
+  while read -r page; do
+    up=$(sed -E 's#[^/]*$##; s#[^/]+/#../#g' <<<"$page")
+    pattern=${up//./\\.}\\.\\./
+    # shellcheck disable=SC2016 # the backticks are Markdown
+    sed -i -E -z "s#\]\($pattern([^)]*/)?(rejoin\.sh|roles\.sql|SECURITY\.md)#]($up\2#g
+      s#\[([^]]*)\]\($pattern[^)]*\.java\)#\1#g
+      s#\[([^]]*)\]\($pattern([^)]*)\)#"'\1 (`\2` in the sources)#g' "$1/docs/$page"
+  done < <(cd "$1/docs" && find . -name '*.md' -printf '%P\n')
+}
+
 # make_tree DIRECTORY: assembles the unpacked release.
 make_tree() {
   local launcher=$REPO/modules/launcher
@@ -51,8 +68,7 @@ make_tree() {
   make_java "$1/lib/jre"
   make_liberty "$1/lib/wlp"
   cp -R "$REPO/webapp/target/usr" "$1/lib/usr"
-  cp -R "$REPO/README.md" "$REPO/docs" "$1"
-  cp "$REPO/modules/failover/src/main/bash/rejoin.sh" "$REPO/modules/regions/src/main/sql/roles.sql" "$1/docs"
+  make_manual "$1"
   cp "$launcher"/target/launcher-*.jar "$launcher"/target/lib/*.jar "$1/lib/launcher"
   chmod -R u+w,go-w,a+rX "$1"
 }
