@@ -35,16 +35,27 @@ export function cause({ phases }, events) {
   return first?.phase === "ORDERED" ? `Requested: ${ended(first.reason)}` : ended(confirmed ?? first?.reason ?? "Unknown");
 }
 
-/** Describes how long clients could not write. The time before a relapse does not count. */
-export function outage(incident, now) {
-  const { phases, client_outage_ms: clientMs, rto_ms: rtoMs, ended_at: endedAt } = incident;
+/** An outage that relapsed has several periods. The time between them does not count. */
+function periodsOf({ phases }) {
   const starts = phases.filter(({ phase }) => phase === "SUSPECTED" || phase === "QUIESCED");
-  if (starts.length === 0 && rtoMs === null) return "None. Writes were not stopped.";
   const relapses = phases.filter(({ phase }, at) => at > 0 && phase === "SUSPECTED");
-  const earlierMs = relapses.reduce((sum, relapse, at) => sum + phases[phases.indexOf(relapse) - 1].elapsed_ms - starts[at].elapsed_ms, 0);
-  const periods = relapses.length > 0 ? `, in ${relapses.length + 1} periods` : "";
-  if (clientMs > 0) return `${millis(earlierMs + clientMs)} until the client address accepted writes again${periods}.`;
-  if (rtoMs !== null) return `${millis(earlierMs + rtoMs)} without writes${periods}.`;
+  return { starts, count: relapses.length + 1, earlierMs: relapses.reduce((sum, relapse, at) => sum + phases[phases.indexOf(relapse) - 1].elapsed_ms - starts[at].elapsed_ms, 0) };
+}
+
+/** The outage as clients saw it, or else as the servers did; null if it was not measured. */
+export function outageMs(incident) {
+  const lastMs = incident.client_outage_ms > 0 ? incident.client_outage_ms : (incident.rto_ms ?? null);
+  return lastMs === null ? null : periodsOf(incident).earlierMs + lastMs;
+}
+
+/** Describes how long clients could not write. */
+export function outage(incident, now) {
+  const { client_outage_ms: clientMs, rto_ms: rtoMs, ended_at: endedAt } = incident;
+  const { starts, count, earlierMs } = periodsOf(incident);
+  if (starts.length === 0 && rtoMs === null) return "None. Writes were not stopped.";
+  const periods = count > 1 ? `, in ${count} periods` : "";
+  if (clientMs > 0) return `${millis(outageMs(incident))} until the client address accepted writes again${periods}.`;
+  if (rtoMs !== null) return `${millis(outageMs(incident))} without writes${periods}.`;
   const lastMs = Math.max(0, (endedAt ? Date.parse(endedAt) : now) - Date.parse(starts.at(-1).at));
   return `Up to ${duration(earlierMs + lastMs)}${endedAt ? "" : " so far"}${periods}.`;
 }

@@ -38,9 +38,6 @@ const MAX_REPORT_AGE_MS = 75_000;
 /** Returns the remaining WAL and time while a failover waits for replay, and otherwise null. */
 export const replayProgress = ({ replay_wait: wait }, now) => (wait?.waiting && now - Date.parse(wait.reported_at) < MAX_REPORT_AGE_MS ? wait.reason : null);
 
-/** The outage as clients saw it, or else as the servers did; null while it lasts. */
-export const outageMs = ({ client_outage_ms: clientMs, rto_ms: rtoMs }) => (clientMs > 0 ? clientMs : rtoMs);
-
 /** Formats the data loss. Zero is shown only if loss was ruled out. */
 export function rpo({ new_primary: to, rpo_bytes: lost, loss_excluded: excluded }) {
   if (excluded === false) return lost > 0 ? `at least ${bytes(lost)}` : "loss possible";

@@ -22,7 +22,7 @@ import { watchers } from "../parts/watchers.js";
 import { wrongRegions } from "../parts/wrong-regions.js";
 
 /** Initial number of rows. Unhealthy clusters sort first. */
-const FIRST = 50;
+const FIRST = 10;
 /** Above this many regions, the grid uses the full width. */
 const MANY = 150;
 const TRENDS_POLL_MS = 15_000;
@@ -55,14 +55,17 @@ on("click", "a[data-tag]", (link, event) => {
   filter.choose("tag", link.dataset.tag);
 });
 
+/** Unlike an assignment, this causes no style calculation if nothing changes. */
+const hide = (id, hidden) => place(id).toggleAttribute("hidden", hidden);
+
 function draw(state, now) {
   const empty = state.clusters.length === 0 && !asOf();
-  place("setup").hidden = !empty;
+  hide("setup", !empty);
   if (empty) return;
   const fleet = isFleet(state) || filter.active;
-  place("filter").hidden = !fleet;
+  hide("filter", !fleet);
   filter.offer(state);
-  place("filter-wrong").hidden = filter.wrong.length === 0;
+  hide("filter-wrong", filter.wrong.length === 0);
   show(place("filter-wrong"), filter.wrong.length > 0 && `${filter.wrong.join(" ")} Change or reset the filter.`);
   const everywhere = regionsOf(state, group);
   const seen = matching(everywhere, clustersOf(state), filter.value);
@@ -83,7 +86,7 @@ function drawGrid(regions, total) {
   honeycomb.show(regions);
   show(place("regions-count"), count(regions.length, total, "region"));
   show(place("regions-wrong"), wrongRegions(regions));
-  place("no-region").hidden = regions.length > 0;
+  hide("no-region", regions.length > 0);
   show(place("no-region"), regions.length === 0 ? noRegion(total) : []);
 }
 
@@ -106,7 +109,7 @@ function table(clusters, state) {
   const shown = all ? clusters : clusters.slice(0, FIRST);
   showList(place("clusters"), shown, ({ id }) => id, (cluster) => [cluster, trends.get(cluster.name)], (cluster) => clusterRow(cluster, trends.get(cluster.name)));
   document.querySelector(".fleet").classList.toggle("tagged", state.clusters.some(({ tags }) => tags?.length > 0));
-  place("clusters-table").hidden = clusters.length === 0;
+  hide("clusters-table", clusters.length === 0);
   show(
     place("clusters-rest"),
     clusters.length === 0 && h("p", { class: "nothing" }, state.clusters.length > 0 ? "No cluster matches. Reset the filter to see all." : "No cluster was monitored at that time."),

@@ -4,7 +4,8 @@ import { deeds, firstDeed } from "../lib/deeds.js";
 import { h, on } from "../lib/dom.js";
 import { duration, millis, plural, time } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
-import { actsIn, headline, isOpen, kindLabel, KINDS, outageMs, replayProgress, rpo, running, unrecoveredReason, urgentFirst, waits } from "../lib/incidents.js";
+import { actsIn, headline, kindLabel, KINDS, replayProgress, rpo, running, unrecoveredReason, urgentFirst, waits } from "../lib/incidents.js";
+import { outageMs } from "../lib/incident-summary.js";
 import { ask, clusterPath, incidentPath, path } from "../lib/links.js";
 import { mayAct } from "../lib/rights.js";
 import { incidentLook, phaseWord } from "../lib/words.js";
@@ -16,13 +17,12 @@ const LINGER_MS = 120_000;
 /** Maximum number of banners. Less urgent incidents are counted. */
 const MOST = 5;
 
-/** @param whole whether each is shown with all its phases */
+/** @param whole whether active ones are shown with all their phases */
 export function banners(state, now, whole) {
   const shown = urgentFirst(state.incidents.filter((incident) => running(incident) || (incident.state !== "RECOVERED" && now - Date.parse(incident.ended_at) < LINGER_MS)), now);
   const rest = shown.slice(MOST);
   return [
-    // Ended incidents never cause an active one to collapse.
-    ...shown.slice(0, MOST).map((incident) => banner(incident, state, now, whole && (running(incident) || !isOpen(incident)) && shown.filter((other) => running(other) || !running(incident)).length <= 2)),
+    ...shown.slice(0, MOST).map((incident) => banner(incident, state, now, whole && running(incident) && shown.filter(running).length <= 2)),
     rest.length > 0 && h("p", { class: "card nothing", "data-key": "rest" }, h("a", { href: path("/incidents") }, `and ${counted(rest, now, "more incident")}`)),
   ];
 }

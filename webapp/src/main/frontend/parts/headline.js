@@ -12,7 +12,7 @@ function counts(clusters, lookOf, key) {
     const look = lookOf(cluster);
     states.set(look.word, { look, count: (states.get(look.word)?.count ?? 0) + 1 });
   }
-  const scope = (count) => (count === clusters.length && count > 1 ? `all ${plural(count, "cluster")}` : plural(count, "cluster"));
+  const scope = (count) => (count === clusters.length && count > 2 ? `all ${plural(count, "cluster")}` : plural(count, "cluster"));
   return h(
     "p",
     { "data-key": key },

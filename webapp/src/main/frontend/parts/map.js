@@ -65,17 +65,20 @@ export class WorldMap {
   }
 
   #draw() {
-    this.#chart.setOption({ animation: false, tooltip: tooltip(), geo: world(this.#regions), series: [this.#lines(), this.#points()] });
+    const isPlain = ({ look, simulated }) => this.#regions.length > CROWD && look.tone === "good" && simulated.length === 0;
+    const plain = this.#regions.filter(isPlain);
+    const series = [this.#lines(), ...(plain.length > 0 ? [crowd(plain)] : []), this.#points(this.#regions.filter((each) => !isPlain(each)))];
+    this.#chart.setOption({ animation: false, tooltip: tooltip(), geo: world(this.#regions), series }, { replaceMerge: ["series"] });
   }
 
-  #points() {
+  #points(regions) {
     const few = this.#regions.length <= LABELLED;
     const size = few ? 11 : this.#regions.length > CROWD ? 6 : 8;
     return {
-      type: "scatter", coordinateSystem: "geo", id: "regions", silent: false, cursor: "pointer",
+      type: "scatter", coordinateSystem: "geo", id: "regions", z: 3, silent: false, cursor: "pointer",
       label: { show: few, formatter: ({ data }) => data.code, distance: 5, color: colour("text"), fontSize: 11, textBorderColor: colour("surface"), textBorderWidth: 3 },
       labelLayout: few ? { hideOverlap: true, moveOverlap: "shiftY" } : null,
-      data: this.#regions
+      data: regions
         .toSorted((a, b) => ABOVE.indexOf(a.look.tone) - ABOVE.indexOf(b.look.tone))
         .map(({ region, look, nodes, simulated }) => ({
           value: [region.longitude, region.latitude], code: region.code, name: region.name, look, nodes: nodes.length, simulated,
@@ -103,6 +106,12 @@ export class WorldMap {
     };
   }
 }
+
+/** A series in large mode is one shape instead of one for each region, but all its points look alike. */
+const crowd = (regions) => ({
+  type: "scatter", coordinateSystem: "geo", id: "healthy", large: true, largeThreshold: 1, progressive: 0, cursor: "pointer", symbolSize: 5, itemStyle: { color: colour("good") },
+  data: regions.map(({ region, look, nodes, simulated }) => ({ value: [region.longitude, region.latitude], code: region.code, name: region.name, look, nodes: nodes.length, simulated })),
+});
 
 /** Simulated faults get a dotted border. */
 const edge = (simulated, few) =>

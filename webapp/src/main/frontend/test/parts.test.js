@@ -34,14 +34,13 @@ test("the maintenance dialog preselects a node in maintenance", () => {
 const cluster = (kind, more = {}) => ({ name: "orders", primary: "eu", paused: false, diagnosis: { kind }, nodes: [node("eu", "DOWN"), node("us", "STREAMING")], ...more });
 const links = (described) => drawn(described).with("href").map(({ attributes, text }) => [text, attributes.href]);
 
-test("banners show the phases of at most two ended incidents", () => {
+test("the banner of an ended incident shows no phases", () => {
   const ended = (id) => ({
     id, cluster: "orders", kind: "FAILOVER", state: "RESOLVED", old_primary: "eu", new_primary: "us",
     started_at: "2026-12-20T11:59:30Z", ended_at: "2026-12-20T11:59:31Z", phases: [{ phase: "WRITABLE", elapsed_ms: 150 }],
   });
   const phases = (...ids) => drawn(banners({ clusters: [], incidents: ids.map(ended) }, NOW, true)).with("data-phase").map(({ attributes }) => attributes["data-phase"]);
-  assert.deepEqual(phases("1", "2"), ["WRITABLE", "WRITABLE"]);
-  assert.deepEqual(phases("1", "2", "3"), []);
+  assert.deepEqual(phases("1"), []);
 });
 
 test("offers failover when a failure stays unconfirmed", () => {

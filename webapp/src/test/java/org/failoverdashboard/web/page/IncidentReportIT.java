@@ -92,7 +92,7 @@ final class IncidentReportIT extends BrowserFaultTestBase {
       assertThat(dashboardBrowser.find("#summary"))
           .containsText(
               Pattern.compile(
-                  "Cause.*confirmed by.*without writes.*Lost transactions.*record the review"));
+                  "Outage.*without writes.*Cause.*confirmed by.*Lost transactions.*record the review"));
       checkPage("incident-open");
     } finally {
       replication.heal();

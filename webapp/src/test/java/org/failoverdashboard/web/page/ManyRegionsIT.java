@@ -35,7 +35,7 @@ final class ManyRegionsIT {
       openOverview(dashboardBrowser);
       assertThat(dashboardBrowser.find(".cell")).hasCount(REGION_COUNT);
       assertThat(dashboardBrowser.find(".cell").first()).hasAttribute("data-look", "Down");
-      assertThat(dashboardBrowser.find("#clusters tr")).hasCount(50);
+      assertThat(dashboardBrowser.find("#clusters tr")).hasCount(10);
       assertThat(dashboardBrowser.find("#regions-wrong [data-state=failed] a").first())
           .hasText("place-0000");
       assertThat(dashboardBrowser.find("#regions-wrong [data-state=doubt] a")).hasCount(9);

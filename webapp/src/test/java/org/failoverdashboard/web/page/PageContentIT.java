@@ -62,7 +62,7 @@ final class PageContentIT extends BrowserFaultTestBase {
   void overviewShowsFrozenStandbyInMapTableAndProblems() {
     LabNode standby = standbyOf(system.catalog());
     dashboardBrowser.signIn("/").awaitLive();
-    assertThat(dashboardBrowser.find("#headline")).containsText("Writes work: all 2 clusters");
+    assertThat(dashboardBrowser.find("#headline")).containsText("Writes work: 2 clusters");
     dashboardBrowser.openDetails();
     assertThat(dashboardBrowser.find("#events li time").first()).isVisible();
     assertThat(dashboardBrowser.find("#observers li").first()).containsText("Monitoring");
