@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.failoverdashboard.client.ApiClient;
+import org.failoverdashboard.client.ApiException;
 import org.failoverdashboard.client.ClientCommand;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
@@ -159,8 +160,20 @@ final class SetupCommand extends ClientCommand {
   private static JsonNode verifyReadiness(ClientSession session, String cluster) {
     session.printMessage("==> Check the hosts and the cluster");
     String readinessPath = ApiClient.path("clusters", cluster, "readiness");
-    session.await(SETTLE_TIME, () -> isProtected(session.api().get(readinessPath + "?now=true")));
+    session.await(SETTLE_TIME, () -> passesFreshChecks(session, readinessPath));
     return session.api().get(readinessPath);
+  }
+
+  /** Fresh checks of busy hosts can time out, which must not cancel the remaining steps. */
+  private static boolean passesFreshChecks(ClientSession session, String readinessPath) {
+    try {
+      return isProtected(session.api().get(readinessPath + "?now=true"));
+    } catch (ApiException e) {
+      if (!e.isTransient()) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   /**
