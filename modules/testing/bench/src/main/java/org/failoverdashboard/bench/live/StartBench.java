@@ -3,12 +3,16 @@ package org.failoverdashboard.bench.live;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.embedded.ControlDatabaseHandle;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.DemoTopology;
@@ -34,6 +38,24 @@ public final class StartBench {
 
   private static final double MAX_RESIDENT_MB = 500;
   private static final double MAX_IDLE_CPU_PERCENT = 5;
+
+  /**
+   * Gives each cluster a thousand finished failovers, one for each past hour. As in operation, only
+   * the newest is still tracked.
+   */
+  private static final String HISTORY_SQL =
+      """
+      with past as (
+        insert into failover (id, incident_id, cluster_id, term, state, rule, reason, old_primary, old_position,
+                              old_timeline, synchronous_standby_names, new_primary, ended_at, rejoined_at, tracked)
+        select gen_random_uuid(), gen_random_uuid(), cluster_id, -age, 'COMPLETED', '', '', nodes[1], '', 1, '',
+               nodes[2], now() - age * interval '1 hour', now(), age = 1
+          from (select cluster_id, array_agg(id) as nodes from node group by cluster_id) clusters,
+               generate_series(1, 1000) age
+        returning id, new_primary)
+      insert into failover_step (failover_id, step, node_id, observer, token)
+      select id, 'PROMOTE', new_primary, '', 0 from past
+      """;
 
   private final Path executable;
   private final CommandContext commandContext;
@@ -97,6 +119,12 @@ public final class StartBench {
         processStats.cpuSince(startSnapshot),
         "%",
         MAX_IDLE_CPU_PERCENT);
+    console.step("Storing 10,000 failovers", this::storeFailovers);
+    console.step("Settling", () -> commandContext.pause(length));
+    ProcessStats.Moment withHistory = processStats.snapshot();
+    console.step("Measuring", () -> commandContext.pause(length));
+    measurements.recordValue(
+        REPORT_SECTION, "CPU usage with 10,000 failovers", processStats.cpuSince(withHistory), "%");
     restart.launcher().stop();
 
     measurements.report(commandContext, "start", CLUSTER_COUNT * REGIONS.length);
@@ -118,6 +146,16 @@ public final class StartBench {
             commandContext);
     launcher.awaitOutput("is ready");
     return new Started(launcher, (commandContext.time().nanoTime() - startNanos) / 1e9);
+  }
+
+  private void storeFailovers() {
+    try (ControlDatabaseHandle control =
+            commandContext.openControlDatabase(directory.resolve("data"));
+        Connection connection = control.dataSource().getConnection()) {
+      Sql.execute(connection, HISTORY_SQL);
+    } catch (SQLException e) {
+      throw new LauncherException("Cannot store the failovers: " + Sql.errorSummary(e), e);
+    }
   }
 
   private void addClusters() {
