@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 /** A fake server's responses to the statements of a failover. */
 final class FakeFailoverResponses {
   private static final Pattern SETTING = Pattern.compile("set (\\w+)(?: = '(.*)')?");
+  private static final Column RECEIVED = POSITION.named("received");
+  private static final Column REPLAYED = POSITION.named("replayed");
+  private static final Column STARTUP_WAIT =
+      constant(TEXT, "Timeout/RecoveryRetrieveRetryInterval").named("startup");
 
   static final List<Known> KNOWN =
       List.of(
@@ -41,25 +45,39 @@ final class FakeFailoverResponses {
               row(
                   state(BOOL, FakeReplication::inRecovery),
                   state(BOOL, it -> it.sender().isPresent()),
-                  POSITION,
-                  POSITION,
+                  RECEIVED,
+                  REPLAYED,
                   state(INT4, FakeReplication::timeline),
                   constant(BOOL, false),
                   constant(BOOL, true),
-                  constant(TEXT, "Timeout/RecoveryRetrieveRetryInterval"),
+                  STARTUP_WAIT,
                   constant(TEXT, "0"),
                   constant(INT4, 0),
                   nullColumn(TEXT),
-                  nullColumn(INT4))),
+                  nullColumn(INT4),
+                  state(INT4, FakeReplication::timeline).named("recorded_timeline"),
+                  constant(BOOL, false).named("restores"),
+                  new Column("started_at", ColumnType.TIMESTAMPTZ, FakePostgres::startedAt))),
           new Known(
-              "select pg_promote(", row(constant(BOOL, true)).after(FakeReplication::promote)),
+              "when pg_promote(", row(constant(TEXT, "sent")).after(FakeReplication::promote)),
           new Known(
-              "select case when pg_is_in_recovery() then null else pg_current_wal_lsn()",
+              "select case when promoted",
               row(
                   POSITION,
                   state(INT4, it -> it.inRecovery() ? 0 : it.timeline()),
-                  state(BOOL, FakeReplication::inRecovery))),
-          new Known("then 'streams'", row(constant(TEXT, "streams")).when(it -> it.timeline() > 1)),
+                  constant(TEXT, "0"),
+                  STARTUP_WAIT,
+                  RECEIVED,
+                  REPLAYED)),
+          new Known(
+              "as receiving offset 0",
+              row(
+                  state(BOOL, FakeReplication::inRecovery),
+                  state(BOOL, it -> it.timeline() > 1),
+                  state(BOOL, it -> it.sender().isPresent()),
+                  STARTUP_WAIT,
+                  RECEIVED,
+                  REPLAYED)),
           new Known("pg_reload_conf()", row(constant(TEXT, "")).after(FakeReplication::reload)),
           new Known(
               "select modification from pg_ls_waldir()",

@@ -36,6 +36,10 @@ record FakePostgresResponse(
     Column(ColumnType type, Function<FakePostgres, @Nullable Object> value) {
       this("?column?", type, value);
     }
+
+    Column named(String newName) {
+      return new Column(newName, type, value);
+    }
   }
 
   FakePostgresResponse(String tag, List<Column> columns) {
@@ -95,7 +99,9 @@ record FakePostgresResponse(
           constant(TEXT, "0"),
           constant(ColumnType.NAME_ARRAY, "{}"),
           POSITION,
-          new Column("last_commit_at", TIMESTAMPTZ, _ -> null));
+          nullColumn(TIMESTAMPTZ).named("last_commit_at"),
+          state(INT4, FakeReplication::timeline).named("recorded_timeline"),
+          nullColumn(TEXT).named("stream_start"));
 
   private static final FakePostgresResponse SLOTS_RESPONSE =
       new FakePostgresResponse(

@@ -136,7 +136,7 @@ class FakePostgresTest {
     }
   }
 
-  private static final class Deaf implements MonitoringListener {
+  static final class Deaf implements MonitoringListener {
     @Override
     public void observed(ClusterObserved observed) {}
 
