@@ -19,7 +19,6 @@ import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.DashboardServerSettings;
-import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
@@ -180,8 +179,6 @@ final class DistantControlPlane implements AutoCloseable {
     settings.put("FAILOVER_DB_USER", "postgres");
     settings.put("FAILOVER_DB_PASSWORD", PASSWORD);
     settings.put("FAILOVER_REDIS_URL", redisUrl());
-    // On a shared host, the optimizing compiler would take many minutes to catch up.
-    settings.putIfAbsent(LibertyServer.TUNING_VARIABLE, "small");
     return settings;
   }
 
