@@ -151,9 +151,8 @@ final class OnCallIT extends BrowserFaultTestBase {
     assertThat(dialog("switchover").locator("[data-state=COMPLETED]")).isVisible();
     assertThat(dashboardBrowser.find("[data-box='" + last + "']"))
         .hasAttribute("data-state", "PRIMARY");
-    dashboardBrowser.open("/");
-    assertThat(dashboardBrowser.find("tr[data-cluster=orders] [data-label='Last drill'] time"))
-        .isVisible();
+    dashboardBrowser.open("/clusters/orders");
+    assertThat(dashboardBrowser.find("[data-key=coverage] [data-key=drill] time")).isAttached();
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 

@@ -56,6 +56,7 @@ final class SetupIT {
       continuesAfterAPrintedScript(setupCommand);
       secondRunChangesNothing(setupCommand);
       checkReportsDriftAndTheLinesToKeep();
+      installsTheHaproxyFile();
       keyRunsOnlyTheHostScript();
       reportsAndRepairsBrokenHosts();
       provesTheSudoRule();
@@ -160,6 +161,31 @@ final class SetupIT {
     assertThat(fileListing()).isEqualTo(before);
     runCli(0, "setup 10.77.0.1 --dry-run");
     hosts.asRoot(2, "cd /etc/postgresql/*/main; mv pg_hba.conf.kept pg_hba.conf");
+  }
+
+  private void installsTheHaproxyFile() throws IOException {
+    String command = "haproxy --install 10.77.0.4 --yes";
+    String file = "/etc/haproxy/haproxy.cfg";
+    hosts.asRoot(4, "echo 'listen shop' >" + file);
+    assertThat(runCli(1, command)).contains("does not run systemd");
+    // The stand-in for systemctl fails the first reload.
+    hosts.asRoot(
+        4,
+        """
+        mkdir -p /run/systemd/system
+        install /dev/stdin /usr/local/bin/systemctl <<'END'
+        #!/bin/sh
+        [ "$1" != reload-or-restart ] || ! mkdir /run/systemd/reloaded 2>/dev/null
+        END
+        """);
+
+    assertThat(runCli(1, command)).contains("ROUTES OF YOUR OWN", "did not load the file");
+    assertThat(runCli(0, command)).contains("reload or start it").doesNotContain("Replace");
+    assertThat(runCli(0, command)).doesNotContain("reload or start it");
+
+    assertThat(hosts.asRoot(4, "cat " + file).strip()).isEqualTo(runCli(0, "haproxy").strip());
+    assertThat(hosts.asRoot(4, "cat " + file + ".before-failover-*")).isEqualTo("listen shop\n");
+    hosts.asRoot(4, "rm -r /run/systemd /usr/local/bin/systemctl");
   }
 
   private void keyRunsOnlyTheHostScript() throws IOException {

@@ -235,6 +235,20 @@ class NotificationDispatcherIT {
   }
 
   @Test
+  void channelIsUntestedUntilItsCurrentAddressAcceptsANotification() throws SQLException {
+    createChannel("here", ChannelType.WEBHOOK).enqueueStatus(503);
+    channels.test("here", ANN);
+    assertThat(channels.untested()).containsExactly("here");
+    channels.test("here", ANN);
+    assertThat(channels.untested()).isEmpty();
+
+    createChannel("here", ChannelType.WEBHOOK);
+    assertThat(channels.untested()).as("after a change of address").containsExactly("here");
+    openAlerts();
+    deliverUntil(() -> channels.untested().isEmpty());
+  }
+
+  @Test
   void hangingReceiverDoesNotBlockOthers() throws SQLException {
     Receiver hangingReceiver = createChannel("a-hangs", ChannelType.WEBHOOK);
     hangingReceiver.hang();

@@ -3,12 +3,14 @@ package org.failoverdashboard.core.supervise.incidents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -113,6 +115,31 @@ class OpenIncidentTest {
     assertThat(fixture.events)
         .hasSize(3)
         .allMatch(it -> it.payload().containsKey(IncidentPhase.ISOLATED_FIELD));
+  }
+
+  @Test
+  void confirmationReportsHowLongItWaitedForALeader() {
+    open.withLeadership(() -> false).observeLeadership();
+    fixture.advance(Duration.ofSeconds(3));
+    open.withLeadership(() -> true).observeLeadership();
+    fixture.advance(Duration.ofSeconds(1));
+    open.observeLeadership();
+
+    assertThat(confirmationPayload()).containsEntry("takeover_ms", 3_000.0);
+  }
+
+  @Test
+  void confirmationReportsNoTakeoverIfThisInstanceAlreadyLed() {
+    open.observeLeadership();
+    fixture.advance(Duration.ofSeconds(3));
+    open.observeLeadership();
+
+    assertThat(confirmationPayload()).doesNotContainKey("takeover_ms");
+  }
+
+  private Map<String, Object> confirmationPayload() {
+    open.confirmed(Decision.refusal("rule", "why", List.of(), List.of()), "evidence");
+    return fixture.events.getLast().payload();
   }
 
   private void emitPhase(IncidentPhase phase) {

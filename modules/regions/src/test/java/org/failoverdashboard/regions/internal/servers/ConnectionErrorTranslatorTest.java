@@ -56,6 +56,12 @@ class ConnectionErrorTranslatorTest {
   }
 
   @Test
+  void reportsLoginTimeoutAsTimeout() {
+    Violation violation = translate(new SQLException("Connection attempt timed out.", "08001"));
+    assertThat(violation.reason()).contains("timed out").doesNotContain("PostgreSQL server");
+  }
+
+  @Test
   void reportsUntrustedCertificate() {
     Violation untrusted =
         translateCause(new SSLException("x", new CertificateException("no path")));
