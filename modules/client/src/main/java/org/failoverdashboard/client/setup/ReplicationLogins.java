@@ -45,7 +45,8 @@ final class ReplicationLogins {
   }
 
   /**
-   * @param database the one that Failover Dashboard and pg_rewind connect to
+   * @param database the one that Failover Dashboard and pg_rewind connect to; setup admits a
+   *     monitoring role of its own to all databases
    * @param synchronizesSlots whether standbys also connect to the database postgres
    */
   static List<SetupRule> setupRules(
@@ -53,9 +54,11 @@ final class ReplicationLogins {
     List<Rule> earlierUserRules = new ArrayList<>();
     List<SetupRule> rules = new ArrayList<>();
     boolean inBlock = false;
+    boolean ownRoles = false;
     for (String line : lines) {
       if (line.matches(HBA_MARKER_REGEX)) {
         inBlock = line.startsWith("# BEGIN");
+        ownRoles = line.endsWith("own roles");
       }
       Matcher fields = RULE_PATTERN.matcher(line);
       if (!fields.matches()) {
@@ -74,7 +77,8 @@ final class ReplicationLogins {
                     .anyMatch(
                         name -> earlierUserRules.stream().noneMatch(it -> it.covers(rule, name)));
         rules.add(new SetupRule(line, rule.address(), true, needed));
-      } else if (rule.databases().equals(List.of(NodeSetupScript.inFile(database)))) {
+      } else if (rule.databases().equals(List.of(NodeSetupScript.inFile(database)))
+          || (ownRoles && rule.databases().equals(List.of("all")))) {
         rules.add(
             new SetupRule(
                 line, rule.address(), rule.users().contains(SetupAccounts.REWIND_ROLE), false));

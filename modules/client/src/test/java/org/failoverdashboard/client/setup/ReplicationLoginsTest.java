@@ -63,6 +63,17 @@ class ReplicationLoginsTest {
   }
 
   @Test
+  void removesARuleForAllDatabasesOnlyAmongItsOwnRoles() {
+    String rule = "hostssl all failover 10.0.0.9/32 scram-sha-256";
+    List<String> lines =
+        List.of("# BEGIN failover setup: own roles", rule, "# END failover setup: own roles");
+
+    assertThat(ReplicationLogins.setupRules(lines, "postgres", Set.of("copier"), false))
+        .containsExactly(new SetupRule(rule, "10.0.0.9/32", false, false));
+    assertThat(rules("", "host all app 10.0.0.9/32 md5", "", false)).isEmpty();
+  }
+
+  @Test
   void laterRuleDoesNotReplaceOneOfSetup() {
     assertThat(rules("", RULE, "host replication all all reject", false))
         .extracting(SetupRule::needed)
