@@ -136,6 +136,8 @@ final class SetupIT {
         .isZero();
     assertThat(runCli(0, setupCommand + " --client-address 127.0.0.1 --haproxy-port 5432"))
         .contains("127.0.0.1:5432 leads to the primary");
+    assertThat(runCli(0, setupCommand + " --client-address 127.0.0.1"))
+        .doesNotContain("haproxy.cfg");
   }
 
   private void secondRunChangesNothing(String setupCommand) throws IOException {

@@ -99,7 +99,10 @@ final class SetupCommand extends ClientCommand {
     plan.resumeHostChecks().run();
     JsonNode readiness = verifyReadiness(session, plan.cluster());
     boolean admitted = verifyInstances(session, plan);
-    route.printConfiguration(session, plan.cluster());
+    // A run that only declares the address follows the installation of that file.
+    if (route.address == null || !firstPart.steps().isEmpty()) {
+      route.printConfiguration(session, plan.cluster());
+    }
     if (admitted && isProtected(readiness) && wantsDrill(terminal, hostPlan)) {
       jobs.drill(plan.cluster());
       readiness = verifyReadiness(session, plan.cluster());
