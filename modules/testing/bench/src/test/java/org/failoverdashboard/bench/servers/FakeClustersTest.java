@@ -37,7 +37,7 @@ class FakeClustersTest {
   private static final ThreadFactory THREADS = Thread.ofVirtual().factory();
 
   private final Time time = new SystemTime();
-  private final FakeClusters servers = new FakeClusters(1, Duration.ZERO, time);
+  private final FakeClusters servers = new FakeClusters(1, Duration.ofMillis(1), time);
   private final List<Node> nodes = IntStream.range(0, 3).mapToObj(this::node).toList();
   private final Cluster cluster =
       new Cluster(
