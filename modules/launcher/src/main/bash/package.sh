@@ -54,7 +54,7 @@ make_manual() {
     pattern=${up//./\\.}\\.\\./
     # shellcheck disable=SC2016 # the backticks are Markdown
     sed -i -E -z "s#\]\($pattern([^)]*/)?(rejoin\.sh|roles\.sql|SECURITY\.md)#]($up\2#g
-      s#\[([^]]*)\]\($pattern[^)]*\.java\)#\1#g
+      s#\[([^]]*)\]\(${pattern}[^)]*\.java\)#\1#g
       s#\[([^]]*)\]\($pattern([^)]*)\)#"'\1 (`\2` in the sources)#g' "$1/docs/$page"
   done < <(cd "$1/docs" && find . -name '*.md' -printf '%P\n')
 }
