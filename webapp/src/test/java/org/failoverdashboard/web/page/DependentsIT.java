@@ -116,7 +116,7 @@ final class DependentsIT {
         Duration.ofSeconds(90),
         () -> alerts().contains("rejects user " + SHOP) && alerts().contains("slot barman"));
     assertThat(alerts()).doesNotContain("user batch");
-    assertThat(system.runCli("list orders")).contains("clients locked out");
+    assertThat(system.runCli("list orders")).contains("some clients cannot write");
 
     try (DashboardBrowser browser = new DashboardBrowser(system, BrowserProfile.LIGHT)) {
       browser.signIn(incident).awaitLive();

@@ -151,8 +151,8 @@ final class OnCallIT extends BrowserFaultTestBase {
     assertThat(dialog("switchover").locator("[data-state=COMPLETED]")).isVisible();
     assertThat(dashboardBrowser.find("[data-box='" + last + "']"))
         .hasAttribute("data-state", "PRIMARY");
-    dashboardBrowser.open("/clusters/orders");
-    assertThat(dashboardBrowser.find("[data-key=coverage] [data-key=drill] time")).isAttached();
+    dashboardBrowser.open("/clusters/orders/readiness");
+    assertThat(dashboardBrowser.find("#coverage [data-key=drill] time")).isVisible();
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 

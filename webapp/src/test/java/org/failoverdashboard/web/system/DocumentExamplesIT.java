@@ -26,6 +26,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.web.system.AdminRestClient.Answer;
 import org.failoverdashboard.web.table.CsvServerList;
@@ -57,7 +58,7 @@ final class DocumentExamplesIT {
   /** What each command prints for the healthy cluster {@code orders}. */
   private static final Map<String, String> EXPECTED_OUTPUT =
       Map.ofEntries(
-          Map.entry("list", "orders +\\w+ +orders-"),
+          Map.entry("list", "orders +writes work +orders-"),
           Map.entry("show", "orders-\\S+ +\\S+:\\d+ +\\S+ +primary"),
           Map.entry("readiness", "orders +[a-z, ]+\\d+ +\\w"),
           Map.entry("history", "orders-"),
@@ -136,6 +137,10 @@ final class DocumentExamplesIT {
         new CliExampleRunner(system.dashboard().program().uri(), key.path("secret").asText());
     Set<String> commands = new HashSet<>();
     try {
+      // The cluster is healthy a moment before the former primary's rejoin is recorded.
+      Eventually.holds(
+          "a restart is possible",
+          () -> cli.run("./failover restart orders --dry-run").exitCode() == 0);
       for (Path page : pages()) {
         for (MatchResult block :
             CODE_BLOCK_PATTERN.matcher(Files.readString(page)).results().toList()) {
