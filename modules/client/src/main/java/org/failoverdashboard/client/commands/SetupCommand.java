@@ -99,7 +99,7 @@ final class SetupCommand extends ClientCommand {
     plan.resumeHostChecks().run();
     JsonNode readiness = verifyReadiness(session, plan.cluster());
     boolean admitted = verifyInstances(session, plan);
-    // A run that only declares the address follows the installation of that file.
+    // A user who only declares the client address has already installed haproxy.cfg.
     if (route.address == null || !firstPart.steps().isEmpty()) {
       route.printConfiguration(session, plan.cluster());
     }
