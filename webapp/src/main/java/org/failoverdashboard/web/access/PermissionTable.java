@@ -158,6 +158,7 @@ public final class PermissionTable {
         "GET /clusters/{}/profile-comparison",
         "GET /clusters/{}/explain",
         "GET /clusters/{}/readiness",
+        "GET /clusters/{}/readiness/preview",
         "GET /clusters/{}/clients",
         "GET /clusters/{}/dependents",
         "GET /haproxy",

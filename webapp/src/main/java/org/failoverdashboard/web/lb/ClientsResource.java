@@ -26,6 +26,7 @@ import org.failoverdashboard.failover.api.ClientPaths.DnsStatus;
 import org.failoverdashboard.failover.api.ClientPaths.PoolerStatus;
 import org.failoverdashboard.failover.api.ConnectionSetting;
 import org.failoverdashboard.failover.api.HaproxyConfiguration;
+import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterPort;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -42,6 +43,7 @@ public class ClientsResource {
 
   @Inject private Inventory inventory;
   @Inject private ClientPaths paths;
+  @Inject private LoadBalancerPolls polls;
   @Inject private AgentAddresses agentAddresses;
 
   @Inject
@@ -55,7 +57,8 @@ public class ClientsResource {
       List<ConnectionSetting> settings,
       @Nullable AddressStatus address,
       @Nullable Integer haproxyPort,
-      @Nullable Integer haproxyReadPort) {}
+      @Nullable Integer haproxyReadPort,
+      List<String> loadBalancers) {}
 
   @GET
   @Path("clusters/{name}/clients")
@@ -75,7 +78,8 @@ public class ClientsResource {
         ConnectionSetting.of(cluster, inventory.port(name), agentPort),
         paths.address(cluster.id()).orElse(null),
         inventory.port(name).map(ClusterPort::port).orElse(null),
-        inventory.port(name).map(ClusterPort::readPort).orElse(null));
+        inventory.port(name).map(ClusterPort::readPort).orElse(null),
+        polls.survey(cluster).sightings().stream().map(it -> it.dependent().address()).toList());
   }
 
   @GET

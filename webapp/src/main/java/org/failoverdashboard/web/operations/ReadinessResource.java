@@ -143,16 +143,33 @@ public class ReadinessResource {
   public ReadinessItem cluster(
       @PathParam("name") String name, @QueryParam("now") @DefaultValue("false") boolean now)
       throws InterruptedException {
-    Cluster cluster =
-        inventory
-            .cluster(name)
-            .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
+    Cluster cluster = requireCluster(name);
     if (now && caller.operableClusters().sees(cluster.name())) {
       readinessService.now(cluster.id());
     } else if (now) {
       readinessService.checkServers(cluster.id());
     }
     return details.of(cluster, details.recentIncidents());
+  }
+
+  /** The findings that a cluster would have without its present failover manager. */
+  public record ReadinessPreview(@Nullable List<Finding> findings) {}
+
+  @GET
+  @Path("clusters/{name}/readiness/preview")
+  @Operation(
+      summary = "Get the findings that a monitored cluster would have after a takeover",
+      description =
+          "Most readiness checks are left out while another failover manager runs a cluster. This applies them to the last inspection of its servers.")
+  @APIResponse(responseCode = "200", description = "The findings, most severe first")
+  public ReadinessPreview previewReadiness(@PathParam("name") String name) {
+    return new ReadinessPreview(readinessService.preview(requireCluster(name).id()).orElse(null));
+  }
+
+  private Cluster requireCluster(String name) {
+    return inventory
+        .cluster(name)
+        .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
   }
 
   @GET

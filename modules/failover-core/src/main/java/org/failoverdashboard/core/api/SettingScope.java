@@ -21,7 +21,7 @@ public enum SettingScope {
           | recovery_target.* | recovery_min_apply_delay | recovery_end_command | restore_command
           | archive_cleanup_command | hot_standby | sync_replication_slots
           | default_transaction_read_only | transaction_(isolation|read_only|deferrable)
-          | cnpg[.].* | timescaledb[.]last_tuned.* | cron[.]host | citus[.]local_hostname
+          | failover_dashboard[.].* | cnpg[.].* | timescaledb[.]last_tuned.* | cron[.]host | citus[.]local_hostname
           | pg_failover_slots[.](primary_dsn|standby_slot_names)
           """);
 

@@ -49,8 +49,8 @@ final class OwnershipChecks {
                           Hit.clusterWide(fact.name() + " (" + fact.value() + ")", fact.more())),
               "This cluster is monitored only, because it is managed by {name} and two"
                   + " failover managers can cause data loss.",
-              "Keep using {value}, or stop that manager on every node. Failover"
-                  + " Dashboard takes over about 30 seconds after it stops."),
+              "Keep using {value}, or follow docs/operations/migration.md. Do not just stop"
+                  + " that manager, because it may stop PostgreSQL too."),
           new ReadinessCheck(
               PATRONI_ID,
               FORBIDS_FAILOVER,
@@ -58,8 +58,7 @@ final class OwnershipChecks {
               context -> patroniStatus(context).map(it -> Hit.clusterWide("", "")),
               "Patroni handles failover for this cluster, and operations requested here"
                   + " are forwarded to it.",
-              "No action is needed. If you have removed Patroni, clear the cluster's"
-                  + " patroni field so that Failover Dashboard takes over."),
+              "No action is needed. To replace Patroni, follow docs/operations/migration.md."),
           new ReadinessCheck(
               "patroni-undeclared",
               WORTH_KNOWING,

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Drawback;
@@ -77,27 +78,50 @@ public final class ReadinessTable {
         : evaluate(snapshot.withDrawbacks(drawbacks), deploymentFacts, ownership, checkedAt);
   }
 
+  /**
+   * Returns what the checks would find if this installation managed the cluster, leaving out those
+   * about ownership.
+   */
+  public static List<Finding> preview(
+      DecisionSnapshot snapshot, DeploymentFacts deploymentFacts, OwnershipResolver ownership) {
+    return runChecks(
+            ReadinessContext.create(snapshot, deploymentFacts, ownership),
+            row -> !OwnershipChecks.CHECKS.contains(row))
+        .found()
+        .stream()
+        .sorted(Comparator.comparing(Finding::severity))
+        .toList();
+  }
+
+  private static ReadinessContext runChecks(
+      ReadinessContext initial, Predicate<ReadinessCheck> selected) {
+    List<String> skipped = UnverifiedChecks.withHiddenInput(initial);
+    ReadinessContext context = initial;
+    for (ReadinessCheck row : CHECKS) {
+      if (!skipped.contains(row.id()) && selected.test(row)) {
+        context = context.withFindings(row.findings(context).toList());
+      }
+    }
+    return context;
+  }
+
   private static Readiness evaluate(
       DecisionSnapshot snapshot,
       DeploymentFacts deploymentFacts,
       OwnershipResolver ownership,
       Instant checkedAt) {
-    ReadinessContext context = ReadinessContext.create(snapshot, deploymentFacts, ownership);
-    List<String> skipped = UnverifiedChecks.withHiddenInput(context);
     boolean monitorOnly = ownership.isMonitorOnly();
-    for (ReadinessCheck row : CHECKS) {
-      if (!skipped.contains(row.id()) && (!monitorOnly || appliesToMonitorOnly(row))) {
-        context = context.withFindings(row.findings(context).toList());
-      }
-    }
-    ReadinessContext evaluated = context;
+    ReadinessContext context =
+        runChecks(
+            ReadinessContext.create(snapshot, deploymentFacts, ownership),
+            row -> !monitorOnly || appliesToMonitorOnly(row));
     return new Readiness(
         checkedAt,
         snapshot.nowNanos(),
         snapshot.primary().map(observations -> observations.node().name()).orElse(null),
         monitorOnly,
         context.found().stream().sorted(Comparator.comparing(Finding::severity)).toList(),
-        UnverifiedChecks.CHECKS.stream().flatMap(row -> row.findings(evaluated)).toList());
+        UnverifiedChecks.CHECKS.stream().flatMap(row -> row.findings(context)).toList());
   }
 
   /** Returns false for a check that is left out because the cluster is only monitored. */

@@ -2,6 +2,7 @@ package org.failoverdashboard.failover.api;
 
 import java.util.List;
 import java.util.Optional;
+import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.SettingComparison;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -19,6 +20,12 @@ public interface ReadinessService {
 
   /** Like {@link #now}, but uses the latest host checks instead of logging in to the hosts. */
   Optional<Readiness> checkServers(ClusterId cluster) throws InterruptedException;
+
+  /**
+   * Returns what the last check would have found if this installation managed the cluster; empty
+   * before the first check.
+   */
+  Optional<List<Finding>> preview(ClusterId cluster);
 
   /** Returns the latest result of every checked cluster. */
   List<Readiness> all();

@@ -221,6 +221,17 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   }
 
   @Override
+  public Optional<List<Finding>> preview(ClusterId cluster) {
+    return monitoring
+        .cluster(cluster)
+        .flatMap(observed ->
+            ownership(cluster)
+                .map(it ->
+                    ReadinessTable.preview(
+                        snapshotProvider.apply(observed), deploymentFacts.get(), it)));
+  }
+
+  @Override
   public List<Readiness> all() {
     return known.values().stream().map(Known::readiness).toList();
   }

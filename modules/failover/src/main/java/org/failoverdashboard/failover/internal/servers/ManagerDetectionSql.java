@@ -28,10 +28,11 @@ public final class ManagerDetectionSql {
    * Selects each manager's name, the evidence and its command-line tool.
    *
    * <p>Patroni passes settings on the command line, where they stay while it is stopped
-   * (CMDLINE_OPTIONS in its postgresql/config.py). repmgrd needs its library, and stays connected
-   * to the database repmgr or under that name (its dbutils.c); its role need not be a superuser.
-   * stolon names all slots with one prefix (its common.go). Physical slots need the REPLICATION
-   * attribute, and only a superuser can store a custom setting for a role or database.
+   * (CMDLINE_OPTIONS in its postgresql/config.py). A takeover excuses that one server process by
+   * its start time. repmgrd needs its library, and stays connected to the database repmgr or under
+   * that name (its dbutils.c); its role need not be a superuser. stolon names all slots with one
+   * prefix (its common.go). Physical slots need the REPLICATION attribute, and only a superuser can
+   * store a custom setting for a role or database.
    */
   public static final String MANAGERS_SQL =
       """
@@ -42,7 +43,9 @@ public final class ManagerDetectionSql {
         ('Patroni', 'it started the server', 'patronictl',
           (select count(*) = 4 from pg_settings where source = 'command line' and name in
             ('cluster_name', 'max_locks_per_transaction', 'max_worker_processes',
-             'track_commit_timestamp'))),
+             'track_commit_timestamp'))
+          and current_setting('failover_dashboard.adopted_start_time', true)
+            is distinct from extract(epoch from pg_postmaster_start_time())::text),
         ('repmgrd', 'its library is loaded and its sessions are there', 'repmgr',
           exists (select from pg_settings
                   where name = 'shared_preload_libraries' and setting ~ '\\mrepmgr\\M')
