@@ -3,6 +3,7 @@ package org.failoverdashboard.client.commands;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -80,6 +81,22 @@ final class ClientRouteSetup {
                 "Check the route of applications through " + wanted,
                 List.of(),
                 () -> declareAddress(session, cluster, wanted)));
+  }
+
+  /** Returns the steps that let the operator move the clients away from Patroni. */
+  List<PlanStep> takeoverSteps(ClientSession session, String cluster) {
+    List<PlanStep> steps = new ArrayList<>(portSteps(session, cluster));
+    steps.addAll(addressSteps(session, cluster));
+    steps.add(
+        new PlanStep("Print haproxy.cfg", List.of(), () -> printConfiguration(session, cluster)));
+    return steps;
+  }
+
+  void requireAddress(ClientSession session, String cluster) {
+    if (address == null && !declared(session, cluster).hasNonNull("address")) {
+      throw ClientException.usage(
+          "A takeover verifies the route of the applications. Give it with --client-address. If they list all hosts instead, use --no-routing-check.\nNothing was changed.");
+    }
   }
 
   void printConfiguration(ClientSession session, String cluster) {

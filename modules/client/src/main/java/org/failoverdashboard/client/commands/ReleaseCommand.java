@@ -1,8 +1,10 @@
 package org.failoverdashboard.client.commands;
 
+import java.util.function.Supplier;
 import org.failoverdashboard.client.ClientCommand;
 import org.failoverdashboard.client.ClientSession;
 import org.failoverdashboard.client.ExitStatus;
+import org.failoverdashboard.client.setup.PlanStep;
 import org.failoverdashboard.client.setup.ReleaseOptions;
 import org.failoverdashboard.client.setup.ReleasePlan;
 import org.failoverdashboard.client.setup.ReleasePlanner;
@@ -29,7 +31,13 @@ final class ReleaseCommand extends ClientCommand {
     }
     session.printMessage(plan + "\n");
     confirmation.require(session, "Apply this plan?");
-    plan.steps().forEach(step -> step.apply(session));
+    Supplier<String> protection = plan.protection();
+    if (protection == null) {
+      plan.steps().forEach(step -> step.apply(session));
+    } else {
+      PlanStep.applyAll(session, plan.steps(), protection);
+      session.printMessage(protection.get());
+    }
     session.printResult(plan.toJson(), "Done.\n\n" + plan.haproxy());
     return ExitStatus.OK;
   }

@@ -18,6 +18,7 @@ import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.client.Terminal;
 import org.failoverdashboard.client.setup.InstanceLogins;
+import org.failoverdashboard.client.setup.PatroniAssessment;
 import org.failoverdashboard.client.setup.PlanStep;
 import org.failoverdashboard.client.setup.SetupOptions;
 import org.failoverdashboard.client.setup.SetupPlan;
@@ -75,7 +76,16 @@ final class SetupCommand extends ClientCommand {
                 : session);
     SetupPlan hostPlan =
         inspectHosts(
-            session, () -> plan(session, new SetupPlanner(session, options, attended), jobs));
+            session,
+            () ->
+                plan(
+                    session,
+                    new SetupPlanner(session, options, attended, confirmation.dryRun),
+                    jobs));
+    PatroniAssessment patroni = hostPlan.patroni();
+    if (patroni != null) {
+      return runWithPatroni(session, hostPlan, patroni, jobs);
+    }
     SetupPlan firstPart = hostPlan.followedBy(route.portSteps(session, hostPlan.cluster()));
     List<PlanStep> lastSteps = route.addressSteps(session, hostPlan.cluster());
     SetupPlan plan = firstPart.followedBy(lastSteps);
@@ -117,6 +127,43 @@ final class SetupCommand extends ClientCommand {
     return admitted && isProtected(readiness) ? ExitStatus.OK : ExitStatus.REFUSED;
   }
 
+  /** The plan includes the routing, because the clients must move before Patroni stops. */
+  private ExitStatus runWithPatroni(
+      ClientSession session, SetupPlan plan, PatroniAssessment patroni, SetupJobs jobs) {
+    boolean refused = patroni.takesOver() && !patroni.problems().isEmpty();
+    if (print != null) {
+      throw ClientException.usage("--print cannot be used while Patroni runs the cluster.");
+    }
+    if (options.isCheck() || confirmation.dryRun || refused) {
+      session.printResult(
+          plan.toJson(), plan + plan.describeLinesToKeep() + "\n\nNothing was changed.");
+      return refused || (options.isCheck() && !plan.steps().isEmpty())
+          ? ExitStatus.REFUSED
+          : ExitStatus.OK;
+    }
+    if (patroni.takesOver() && !options.skipsRoutingCheck()) {
+      route.requireAddress(session, plan.cluster());
+    }
+    session.printMessage(plan.toString());
+    if (!plan.steps().isEmpty()) {
+      confirmation.require(session, "Apply this plan?");
+      PlanStep.applyAll(session, plan.steps(), patroni.currentProtection());
+    }
+    if (!patroni.takesOver()) {
+      session.printResult(plan.toJson(), patroni.currentProtection().get());
+      return verifyInstances(session, plan) ? ExitStatus.OK : ExitStatus.REFUSED;
+    }
+    JsonNode readiness = verifyReadiness(session, plan.cluster());
+    boolean admitted = verifyInstances(session, plan);
+    if (admitted && isProtected(readiness) && drill == OnOff.ON) {
+      jobs.drill(plan.cluster());
+      readiness = verifyReadiness(session, plan.cluster());
+    }
+    session.printResult(readiness, ReadinessCommand.describeCluster(readiness));
+    session.printMessage("\n" + patroni.currentProtection().get());
+    return admitted && isProtected(readiness) ? ExitStatus.OK : ExitStatus.REFUSED;
+  }
+
   /** A preview only warns, because a firewall may be opened before the real run. */
   private SetupPlan plan(ClientSession session, SetupPlanner planner, SetupJobs jobs) {
     List<String> problems = planner.connectionProblems();
@@ -126,7 +173,7 @@ final class SetupCommand extends ClientCommand {
       // The second attempt rules out a busy moment.
       throw ClientException.failed(String.join("\n", problems));
     }
-    return planner.plan(jobs);
+    return planner.plan(jobs, cluster -> route.takeoverSteps(session, cluster));
   }
 
   static <T> T inspectHosts(ClientSession session, Supplier<T> planner) {

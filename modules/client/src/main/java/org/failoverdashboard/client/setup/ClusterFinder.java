@@ -237,6 +237,13 @@ final class ClusterFinder {
             start,
             startServer,
             this::queryServer);
+    if (startServer.inRecovery()
+        && !inspect(start).values("manager").isEmpty()
+        && Objects.requireNonNull(discovered.cluster().nodes()).stream()
+            .noneMatch(node -> "primary".equals(node.role()))) {
+      throw ClientException.refused(
+          "Another failover manager runs this server, and no primary was found. A standby cluster is not supported; use 'failover add' to monitor it.");
+    }
     if (!discovered.complete()) {
       throw ClientException.failed(
           discovered.notes().stream()
@@ -316,11 +323,12 @@ final class ClusterFinder {
   }
 
   private static ClusterLayout layout(String name, JsonNode inventory, List<Member> members) {
-    if (inventory.hasNonNull("patroni")
-        || inventory.hasNonNull("cloudnativepg")
-        || members.stream().anyMatch(it -> !it.report().values("manager").isEmpty())) {
+    if (inventory.hasNonNull("cloudnativepg")
+        || members.stream()
+            .flatMap(it -> it.report().values("manager").stream())
+            .anyMatch(it -> !it.startsWith("Patroni"))) {
       throw ClientException.refused(
-          "Another failover manager runs this cluster. Use 'failover add' to monitor it.");
+          "Another failover manager runs this cluster. Use 'failover add' to monitor it, or see docs/operations/migration.md.");
     }
     ClusterLayout layout = new ClusterLayout(name, inventory, List.copyOf(members));
     ServerFacts primary =

@@ -2,7 +2,9 @@ package org.failoverdashboard.client.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.Collection;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
@@ -35,6 +37,15 @@ record ClusterLayout(String name, JsonNode inventory, List<Member> members) {
       return new Member(
           newName, address, replicationAddress, ipAddresses, report, skipped, needsCopy);
     }
+
+    Member withReport(HostReport newReport) {
+      return new Member(
+          name, address, replicationAddress, ipAddresses, newReport, skipped, needsCopy);
+    }
+  }
+
+  static String names(Collection<Member> members) {
+    return members.stream().map(Member::name).collect(Collectors.joining(", "));
   }
 
   Member primary() {

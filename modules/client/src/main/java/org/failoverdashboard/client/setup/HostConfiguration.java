@@ -23,17 +23,18 @@ record HostConfiguration(
     String publicKey) {
   private static final int FIRST_VERSION_WITH_SLOT_SYNC = 17;
 
-  String buildScript(Member member) {
-    Optional<ConnectionString> upstream = member.report().connection("primary_conninfo");
+  /** Returns the script for a host on which Patroni still runs. It adds only roles and logins. */
+  String buildLoginScript(Member member) {
+    return logins(member).set("LOGINS_ONLY", "yes").render("configure.sh");
+  }
+
+  private ShellScript logins(Member member) {
     ShellScript script =
         new ShellScript()
             .set("PORT", member.address().port())
-            .set("PUBLIC_KEY", publicKey)
             .set("OWN_RULES", hbaRules(member, true))
             .set("OTHER_RULES", hbaRules(member, false))
-            .set("PASSWORD_LINES", passwordLines(upstream))
-            .set("PASSFILE", upstream.flatMap(it -> it.value("passfile")).orElse(""))
-            .set("SCRIPT_SETTINGS", scriptSettings());
+            .set("PASSWORD_LINES", passwordLines(member.report().connection("primary_conninfo")));
     if (member.equals(cluster.primary())) {
       script
           .set("DATABASE", cluster.database())
@@ -41,7 +42,23 @@ record HostConfiguration(
           .set("ROLES_SQL", accounts.sql())
           .set("ROLES_DESCRIPTION", accounts.description());
     }
-    upstream.ifPresent(it -> changeUpstream(script, member, it));
+    return script;
+  }
+
+  /**
+   * @param afterPatroni whether the script runs after a takeover has stopped Patroni
+   */
+  String buildScript(Member member, boolean afterPatroni) {
+    Optional<ConnectionString> upstream = member.report().connection("primary_conninfo");
+    ShellScript script =
+        logins(member)
+            .set("PUBLIC_KEY", publicKey)
+            .set("PASSFILE", upstream.flatMap(it -> it.value("passfile")).orElse(""))
+            .set("SCRIPT_SETTINGS", scriptSettings());
+    if (afterPatroni) {
+      script.set("TAKEOVER", "yes");
+    }
+    upstream.ifPresent(it -> changeUpstream(script, member, it, afterPatroni));
     if (member.needsCopy()) {
       HostReport primary = cluster.primary().report();
       withPrimarySettings(script, primary)
@@ -65,8 +82,14 @@ record HostConfiguration(
 
   /**
    * A password in primary_conninfo would reach the server log when a failover repoints the standby.
+   * Patroni's password file is often deleted at a boot.
    */
-  private void changeUpstream(ShellScript script, Member member, ConnectionString upstream) {
+  private void changeUpstream(
+      ShellScript script, Member member, ConnectionString upstream, boolean afterPatroni) {
+    String passwordFile = member.report().value("home") + "/.pgpass";
+    boolean usesPatronisFile =
+        afterPatroni
+            && upstream.value("passfile").filter(it -> !it.equals(passwordFile)).isPresent();
     ConnectionString changed = upstream;
     List<String> changes = new ArrayList<>();
     if (!cluster.hasOwnStandbyNames()
@@ -74,8 +97,9 @@ record HostConfiguration(
       changed = changed.withApplicationName(member.name());
       changes.add("use the node name as application_name");
     }
-    if (upstream.value("password").isPresent() && canUsePasswordFile(upstream)) {
-      changed = changed.withPasswordFile(member.report().value("home") + "/.pgpass");
+    if ((usesPatronisFile || upstream.value("password").isPresent())
+        && canUsePasswordFile(upstream)) {
+      changed = changed.withPasswordFile(passwordFile);
       changes.add("move the password to .pgpass");
       script.set("PASSFILE", "");
     }

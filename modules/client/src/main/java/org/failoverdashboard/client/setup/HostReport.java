@@ -1,9 +1,13 @@
 package org.failoverdashboard.client.setup;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.common.network.HostPort;
@@ -15,6 +19,8 @@ import org.failoverdashboard.regions.api.postgres.ServerFacts;
 final class HostReport {
   private static final Pattern PASSWORD_LINE_PATTERN =
       Pattern.compile("(?:(?:[^:\\\\]|\\\\.)*+:){4}((?:[^:\\\\]|\\\\.)*+).*");
+
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final List<String> lines;
 
@@ -31,6 +37,20 @@ final class HostReport {
 
   String value(String name) {
     return values(name).stream().findFirst().orElse("");
+  }
+
+  /** Returns a missing node if the report lacks that line. */
+  JsonNode json(String name) {
+    try {
+      return JSON.readTree(value(name));
+    } catch (JsonProcessingException e) {
+      throw ClientException.failed("Cannot read the " + name + " of a node.", e);
+    }
+  }
+
+  HostReport without(String name) {
+    return new HostReport(
+        lines.stream().filter(it -> !it.startsWith(name + "\t")).collect(Collectors.joining("\n")));
   }
 
   long number(String name) {

@@ -3,6 +3,7 @@ package org.failoverdashboard.client.setup;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.function.Supplier;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
 import org.failoverdashboard.client.JsonTrees;
@@ -23,6 +24,31 @@ public record PlanStep(String title, List<String> details, Runnable action) {
           e.getMessage()
               + "\nThe earlier steps stay in effect. Fix the cause, and run the same command again to continue.",
           e);
+    }
+  }
+
+  /**
+   * Applies the steps of a move from or to Patroni. After a failure or Ctrl-C, it says which system
+   * protects the cluster.
+   */
+  public static void applyAll(
+      ClientSession session, List<PlanStep> steps, Supplier<String> protection) {
+    Thread onSignal = new Thread(() -> session.terminal().printError(protection.get()));
+    Runtime.getRuntime().addShutdownHook(onSignal);
+    try {
+      steps.forEach(step -> step.apply(session));
+    } catch (ClientException e) {
+      throw new ClientException(e.status(), e.getMessage() + "\n" + protection.get(), e);
+    } finally {
+      removeHook(onSignal);
+    }
+  }
+
+  private static void removeHook(Thread hook) {
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException _) {
+      // The signal has already started the hook.
     }
   }
 

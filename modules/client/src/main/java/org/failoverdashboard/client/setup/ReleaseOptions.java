@@ -2,7 +2,9 @@ package org.failoverdashboard.client.setup;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.failoverdashboard.client.OnOff;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,4 +35,12 @@ public final class ReleaseOptions {
       paramLabel = "NAME=VALUE",
       description = "An option for your ssh, such as User=admin. Repeatable.")
   List<String> sshOptions = new ArrayList<>();
+
+  @Option(
+      names = "--to-patroni",
+      paramLabel = "on|off",
+      description = "After a takeover: hand the cluster back to Patroni. Default: on.")
+  OnOff toPatroni = OnOff.ON;
+
+  @Mixin RoutingOptions routing = new RoutingOptions();
 }

@@ -3,6 +3,7 @@ package org.failoverdashboard.client.setup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster null for a server that is not in the inventory
  * @param stays what is left on the hosts
  * @param haproxy the change that the user must make
+ * @param protection says which system protects the cluster; null unless it goes to Patroni
  */
 public record ReleasePlan(
     @Nullable String cluster,
@@ -18,7 +20,8 @@ public record ReleasePlan(
     List<PlanStep> steps,
     List<String> warnings,
     List<String> stays,
-    String haproxy) {
+    String haproxy,
+    @Nullable Supplier<String> protection) {
   public JsonNode toJson() {
     ObjectNode result = PlanStep.toJson(cluster, steps, warnings).put("haproxy", haproxy);
     stays.forEach(result.putArray("stays")::add);

@@ -10,6 +10,7 @@ import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
 import org.failoverdashboard.client.JsonTrees;
+import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.client.setup.ClusterLayout.Member;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
@@ -71,7 +72,14 @@ public final class ReleasePlanner {
     ReleasePlanner planner =
         new ReleasePlanner(
             session, ssh, new ReleaseInspector(session.api(), ssh).inspectCluster(inventory));
-    return node == null ? planner.planRelease() : planner.planRetirement(node);
+    if (node != null) {
+      return planner.planRetirement(node);
+    }
+    boolean toPatroni =
+        options.toPatroni == OnOff.ON
+            ? PatroniCluster.isInvolved(planner.cluster)
+            : PatroniCluster.runsPatroni(planner.cluster);
+    return toPatroni ? planner.planHandBack(options.routing) : planner.planRelease();
   }
 
   private static JsonNode requireEntry(JsonNode entries, String kind, String name) {
@@ -96,18 +104,7 @@ public final class ReleasePlanner {
           "Restore the settings from before synchronous replication; commits stop waiting for the managed standbys",
           this::endSynchronousReplication);
     }
-    planHostAccess(cluster.members());
-    cluster
-        .members()
-        .reversed()
-        .forEach(member -> planHost("Undo setup on ", member, scripts.release(member)));
-    addStep(
-        "Delete " + cluster.name() + " from the inventory",
-        () -> api.deleteAnyVersion(ApiClient.path("clusters", cluster.name())));
-    if (cluster.inventory().hasNonNull("dns") || !cluster.inventory().path("poolers").isEmpty()) {
-      warnings.add(
-          "The cluster's DNS names and poolers keep their current targets, and are no longer updated.");
-    }
+    planRemoval(false);
     return toPlan(
         "Release " + cluster.name(),
         """
@@ -117,6 +114,38 @@ public final class ReleasePlanner {
           server %s %s check tcp-ut 7s\
         """
             .formatted(cluster.name(), cluster.primary().name(), cluster.primary().address()));
+  }
+
+  private ReleasePlan planHandBack(RoutingOptions routing) {
+    ReleaseRules.requireReleasable(cluster);
+    requireIdle();
+    PatroniHandBack handBack = new PatroniHandBack(session, ssh, cluster, routing);
+    steps.addAll(handBack.steps(() -> suspend(path("pause"), JsonTrees.object())));
+    warnings.addAll(handBack.warnings());
+    planRemoval(true);
+    return new ReleasePlan(
+        cluster.name(),
+        "Leave " + cluster.name() + " to Patroni\n" + handBack.protectionAtInspection(),
+        steps,
+        warnings,
+        stays,
+        "The load balancers must check Patroni's REST API. 'failover haproxy' no longer prints this cluster.",
+        handBack::describeProtection);
+  }
+
+  private void planRemoval(boolean toPatroni) {
+    planHostAccess(cluster.members());
+    cluster
+        .members()
+        .reversed()
+        .forEach(member -> planHost("Undo setup on ", member, scripts.release(member, toPatroni)));
+    addStep(
+        "Delete " + cluster.name() + " from the inventory",
+        () -> api.deleteAnyVersion(ApiClient.path("clusters", cluster.name())));
+    if (cluster.inventory().hasNonNull("dns") || !cluster.inventory().path("poolers").isEmpty()) {
+      warnings.add(
+          "The cluster's DNS names and poolers keep their current targets, and are no longer updated.");
+    }
   }
 
   private ReleasePlan planRetirement(String name) {
@@ -139,7 +168,7 @@ public final class ReleasePlanner {
           () -> api.update(path("policy"), JsonTrees.object().put("on_no_standby", "continue")));
     }
     planHostAccess(List.of(node));
-    planHost("Undo setup on ", node, scripts.release(node));
+    planHost("Undo setup on ", node, scripts.release(node, false));
     cluster
         .membersExcept(node)
         .forEach(other -> planHost("Update ", other, scripts.forget(other, node)));
@@ -191,7 +220,7 @@ public final class ReleasePlanner {
 
   private ReleasePlan planFormerNode() {
     Member server = cluster.primary();
-    planHost("Undo setup on ", server, scripts.release(server));
+    planHost("Undo setup on ", server, scripts.release(server, false));
     return new ReleasePlan(
         null,
         "Release " + server.name(),
@@ -199,7 +228,8 @@ public final class ReleasePlanner {
         warnings,
         stays,
         "Check haproxy.cfg: a server line for %s gets no answer from the agent, so it may stay only if that server is the primary."
-            .formatted(server.address()));
+            .formatted(server.address()),
+        null);
   }
 
   private void planHostAccess(List<Member> members) {
@@ -274,7 +304,7 @@ public final class ReleasePlanner {
   }
 
   private ReleasePlan toPlan(String title, String haproxy) {
-    return new ReleasePlan(cluster.name(), title, steps, warnings, stays, haproxy);
+    return new ReleasePlan(cluster.name(), title, steps, warnings, stays, haproxy, null);
   }
 
   private void addStep(String title, Runnable action) {

@@ -15,7 +15,7 @@ record ReleaseScripts(ClusterLayout cluster) {
   /**
    * Returns the script that removes everything from a host. On a primary, it also drops the roles.
    */
-  String release(Member host) {
+  String release(Member host, boolean toPatroni) {
     List<String> peers = new ArrayList<>(host.report().values("peer"));
     cluster.members().forEach(it -> peers.add(it.replicationAddress().toString()));
     List<SetupRule> rules = setupRules(host, streamingRoles());
@@ -28,6 +28,7 @@ record ReleaseScripts(ClusterLayout cluster) {
     ShellScript script =
         withRules(host, rules)
             .set("SUBJECT", "Failover Dashboard")
+            .set("TO_PATRONI", toPatroni ? "yes" : "")
             .set("REMOVED_PEERS", String.join(" ", peers))
             .set("KEPT_PASSWORDS", String.join("\n", keptPasswords))
             .set(

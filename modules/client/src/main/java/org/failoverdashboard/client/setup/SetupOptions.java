@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -23,6 +25,16 @@ public final class SetupOptions {
     NODE,
     ASYNC,
     KEEP
+  }
+
+  enum PatroniMode {
+    MONITOR,
+    TAKE_OVER;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
   }
 
   @Parameters(
@@ -127,6 +139,18 @@ public final class SetupOptions {
       description =
           "Change nothing and ask nothing. Print the lines that configuration management must keep, and exit with 3 if anything has drifted.")
   boolean check;
+
+  @Option(
+      names = "--patroni",
+      paramLabel = "monitor|take-over",
+      description = "For a cluster that Patroni runs: only monitor it, or replace Patroni.")
+  @Nullable PatroniMode patroni;
+
+  @Mixin RoutingOptions routing = new RoutingOptions();
+
+  public boolean skipsRoutingCheck() {
+    return routing.skipped;
+  }
 
   public boolean isCheck() {
     return check;

@@ -5,8 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that setup would do. A cluster that is already set up has no steps.
@@ -16,6 +18,7 @@ import java.util.stream.Stream;
  * @param linesToKeep by node name; empty without {@code --check}
  * @param runningNodes those that every instance must be able to log in to afterwards
  * @param resumeHostChecks to be run after the steps, also if there are none
+ * @param patroni null unless Patroni runs the cluster
  */
 public record SetupPlan(
     String cluster,
@@ -25,7 +28,8 @@ public record SetupPlan(
     Map<String, String> scripts,
     Map<String, List<String>> linesToKeep,
     List<String> runningNodes,
-    Runnable resumeHostChecks) {
+    Runnable resumeHostChecks,
+    @Nullable PatroniAssessment patroni) {
   /** Runs the maintenance jobs that setup needs, and returns when they have succeeded. */
   public interface Jobs {
     void rebuild(String cluster, String node);
@@ -42,14 +46,15 @@ public record SetupPlan(
         scripts,
         linesToKeep,
         runningNodes,
-        resumeHostChecks);
+        resumeHostChecks,
+        patroni);
   }
 
   public JsonNode toJson() {
     ObjectNode result = PlanStep.toJson(cluster, steps, warnings);
     linesToKeep.forEach(
         (node, lines) -> lines.forEach(result.withObjectProperty("keep").putArray(node)::add));
-    return result;
+    return patroni == null ? result : result.set("patroni", patroni.toJson());
   }
 
   /** Lists the lines to keep, once for all nodes on which they are equal. */
@@ -66,6 +71,12 @@ public record SetupPlan(
 
   @Override
   public String toString() {
-    return "Cluster " + cluster + "\n" + nodes + "\n" + PlanStep.format(steps, warnings);
+    return "Cluster "
+        + cluster
+        + "\n"
+        + nodes
+        + "\n"
+        + Objects.toString(patroni, "")
+        + PlanStep.format(steps, warnings);
   }
 }

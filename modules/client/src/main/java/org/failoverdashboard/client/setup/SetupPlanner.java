@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ApiException;
@@ -27,6 +27,7 @@ import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.regions.api.edits.CloudRegions;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.failoverdashboard.regions.api.policy.Policy;
+import org.jspecify.annotations.Nullable;
 
 /** Compares the hosts and the inventory with a protected cluster, and lists the missing steps. */
 public final class SetupPlanner {
@@ -37,19 +38,23 @@ public final class SetupPlanner {
   private final SetupQuestions questions;
   private final OperatorSsh ssh;
   private final ClusterLayout cluster;
+  private final @Nullable PatroniTakeover takeover;
   private final ClusterRegistration registration;
   private final List<PlanStep> steps = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
   private final Map<Member, JsonNode> accessByMember = new LinkedHashMap<>();
   private final Map<String, String> proposedNames;
+  private final Map<String, String> scripts = new LinkedHashMap<>();
   private final Map<String, List<String>> linesToKeep = new LinkedHashMap<>();
 
   /**
    * Inspects the cluster.
    *
    * @param attended whether to ask the questions that have a default
+   * @param dryRun whether a cluster that Patroni runs is evaluated without {@code --patroni}
    */
-  public SetupPlanner(ClientSession session, SetupOptions options, boolean attended) {
+  public SetupPlanner(
+      ClientSession session, SetupOptions options, boolean attended, boolean dryRun) {
     ServerAddress server = ServerAddress.parse(options.server, ServerAddress.DEFAULT_PORT);
     options.validate();
     this.api = session.api();
@@ -57,7 +62,9 @@ public final class SetupPlanner {
     this.questions = new SetupQuestions(options, session.terminal(), attended);
     this.ssh = new OperatorSsh(server.user(), options.sshOptions, session.terminal());
     ClusterFinder finder = new ClusterFinder(ssh, options, server, api.get("/inventory"));
-    this.cluster = finder.find(questions::askClusterName);
+    ClusterLayout found = finder.find(questions::askClusterName);
+    this.takeover = PatroniTakeover.inspect(session, ssh, options, found, dryRun).orElse(null);
+    this.cluster = takeover == null ? found : takeover.layout();
     this.proposedNames = finder.proposedNames();
     this.registration = new ClusterRegistration(session, cluster);
   }
@@ -72,28 +79,44 @@ public final class SetupPlanner {
         .toList();
   }
 
-  /** Asks the open questions, and returns the plan. */
-  public SetupPlan plan(SetupPlan.Jobs jobs) {
+  /**
+   * Asks the open questions, and returns the plan.
+   *
+   * @param routeSteps returns the steps that route a cluster's clients, for a takeover from Patroni
+   */
+  public SetupPlan plan(SetupPlan.Jobs jobs, Function<String, List<PlanStep>> routeSteps) {
     SetupAccounts accounts = new SetupAccounts(cluster, options.user, options.passwords());
     warnings.addAll(accounts.warnings);
     Map<String, String> regionsByNode = questions.askRegions(cluster, proposedNames);
     Durability durability = questions.askDurability(cluster);
+    HostConfiguration configuration =
+        new HostConfiguration(cluster, accounts, dashboardAddresses(), registration.publicKey());
 
-    Map<String, String> scripts =
-        planHosts(
-            new HostConfiguration(
-                cluster, accounts, dashboardAddresses(), registration.publicKey()));
+    planHosts(
+        takeover == null
+            ? it -> configuration.buildScript(it, false)
+            : configuration::buildLoginScript);
     planRegions(regionsByNode.values());
     if (!cluster.newMembers().isEmpty()) {
       addStep(
-          "Monitor " + formatNames(cluster.newMembers()),
+          "Monitor " + ClusterLayout.names(cluster.newMembers()),
           () -> registration.addNodes(accounts.monitoring, regionsByNode));
     }
     boolean firstSetup = registration.hostAccess(cluster.primary()).isEmpty();
-    planHostAccess();
-    planPolicy(durability, firstSetup);
-    planJobs(jobs);
-    planSynchronousReplication(durability);
+    if (takeover == null) {
+      planHostAccess();
+      planPolicy(durability, firstSetup);
+      planJobs(jobs);
+      planSynchronousReplication(durability);
+    } else if (takeover.takesOver()) {
+      steps.addAll(takeover.steps(routeSteps.apply(cluster.name())));
+      planHosts(it -> configuration.buildScript(it, true));
+      planHostAccess();
+      planSynchronousReplication(durability);
+      planPolicy(durability, true);
+      steps.add(takeover.lastStep());
+      planJobs(jobs);
+    }
     planAlerts(firstSetup);
     Table nodeTable = new Table("NODE", "ROLE", "ADDRESS", "REGION");
     for (Member member : cluster.members()) {
@@ -115,7 +138,8 @@ public final class SetupPlanner {
             .filter(it -> it.needsCopy() || it.report().server().isPresent())
             .map(Member::name)
             .toList(),
-        this::resumeHostChecks);
+        this::resumeHostChecks,
+        takeover == null ? null : takeover.assess());
   }
 
   /** Keeps the addresses of earlier runs, which may belong to other instances. */
@@ -200,8 +224,7 @@ public final class SetupPlanner {
     accessByMember.forEach(registration::setHostAccess);
   }
 
-  private Map<String, String> planHosts(HostConfiguration configuration) {
-    Map<String, String> scripts = new LinkedHashMap<>();
+  private void planHosts(Function<Member, String> scriptOfHost) {
     for (Member member : cluster.members()) {
       if (member.skipped()) {
         warnings.add(
@@ -209,7 +232,7 @@ public final class SetupPlanner {
         continue;
       }
       String host = member.address().host();
-      String script = configuration.buildScript(member);
+      String script = scriptOfHost.apply(member);
       scripts.put(member.name(), script);
       String preview = ssh.run(host, script, options.check ? "--check" : "--dry-run");
       if (options.check) {
@@ -217,16 +240,16 @@ public final class SetupPlanner {
       }
       ShellScript.messages(preview, "warning")
           .forEach(it -> warnings.add(member.name() + ": " + it));
-      List<String> changes = ShellScript.messages(preview, "change");
+      String title = "Configure " + member.name() + " (" + host + ")";
+      List<String> changes = new ArrayList<>(ShellScript.messages(preview, "change"));
+      // A takeover configures each host twice.
+      steps.stream()
+          .filter(it -> it.title().equals(title))
+          .forEach(it -> changes.removeAll(it.details()));
       if (!changes.isEmpty()) {
-        steps.add(
-            new PlanStep(
-                "Configure " + member.name() + " (" + host + ")",
-                changes,
-                () -> ssh.run(host, script, "")));
+        steps.add(new PlanStep(title, changes, () -> ssh.run(host, script, "")));
       }
     }
-    return scripts;
   }
 
   private void planHostAccess() {
@@ -247,7 +270,7 @@ public final class SetupPlanner {
     }
     if (!changedAccess.isEmpty()) {
       addStep(
-          "Record the SSH host keys of " + formatNames(changedAccess.keySet()),
+          "Record the SSH host keys of " + ClusterLayout.names(changedAccess.keySet()),
           () -> changedAccess.forEach(registration::setHostAccess));
     }
   }
@@ -322,12 +345,12 @@ public final class SetupPlanner {
               ? "; writes stop while the primary restarts"
               : "";
       addJob(
-          "Restart " + formatNames(pendingMembers) + ", one at a time" + outageWarning,
+          "Restart " + ClusterLayout.names(pendingMembers) + ", one at a time" + outageWarning,
           () -> jobs.restart(cluster.name()));
     } else {
       warnings.add(
           "A failed primary needs a full copy until you restart %s. Use --restart on, or 'failover restart %s --pending-only'."
-              .formatted(formatNames(pendingMembers), cluster.name()));
+              .formatted(ClusterLayout.names(pendingMembers), cluster.name()));
     }
   }
 
@@ -388,9 +411,5 @@ public final class SetupPlanner {
 
   private void addStep(String title, Runnable action) {
     steps.add(new PlanStep(title, List.of(), action));
-  }
-
-  private static String formatNames(Collection<Member> members) {
-    return members.stream().map(Member::name).collect(Collectors.joining(", "));
   }
 }

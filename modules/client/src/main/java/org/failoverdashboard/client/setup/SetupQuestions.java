@@ -73,7 +73,8 @@ record SetupQuestions(SetupOptions options, Terminal terminal, boolean attended)
             member.name(),
             proposedNames.getOrDefault(member.name(), member.name()),
             member.address().toString(),
-            member.address().host()),
+            member.address().host(),
+            member.report().value("host_name")),
         member.ipAddresses().stream()
             .flatMap(ip -> Stream.of(ip + ":" + member.address().port(), ip)));
   }

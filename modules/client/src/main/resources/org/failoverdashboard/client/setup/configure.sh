@@ -105,8 +105,9 @@ host_script_settings() {
   printf 'CLUSTER=%q\nDATA=%q\nBIN=%q\n%s' "$cluster" "$data" "$bin" "${SCRIPT_SETTINGS:?}"
 }
 
+# A server that was taken over from Patroni stays in Patroni's control group until its next start.
 find_unit() {
-  unit=$(running_unit)
+  if [ -n "${TAKEOVER-}" ] || systemctl -q is-active "$own_unit" 2>/dev/null; then unit=$own_unit; else unit=$(running_unit); fi
   if [ -z "$unit" ]; then
     unit=$(defined_unit)
     if [ -d /run/systemd/system ] && [ -z "$unit" ]; then
@@ -158,16 +159,18 @@ configure_host_access() {
 
 main() {
   read_arguments "$@"
-  find_unit
   [ -n "$dry_run" ] || [ -d "${settings%/*}" ] || install -d -m 755 "${settings%/*}"
-  configure_linger # before the key allows a login
-  [ -z "${NEW_STANDBY-}" ] || prepare_new_standby
-  configure_host_access
+  if [ -z "${LOGINS_ONLY-}" ]; then
+    find_unit
+    configure_linger # before the key allows a login
+    [ -z "${NEW_STANDBY-}" ] || prepare_new_standby
+    configure_host_access
+  fi
   configure_passwords # before the roles, so that no generated password is ever lost
   configure_hba
   if [ -z "${NEW_STANDBY-}" ] && is_running; then
     [ -z "${ROLES_SQL-}" ] || [ -e "$data/standby.signal" ] || configure_roles
-    configure_server
+    [ -n "${LOGINS_ONLY-}" ] || configure_server
   fi
   reload_if_requested
 }

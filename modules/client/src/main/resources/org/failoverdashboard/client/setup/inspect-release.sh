@@ -9,6 +9,8 @@ SELECT 'in_recovery', pg_is_in_recovery();
 SELECT 'streaming', true FROM pg_stat_wal_receiver WHERE status = 'streaming';
 SELECT 'replication_user', usename FROM pg_stat_replication WHERE usename !~ '[[:cntrl:]]' AND state <> 'startup';
 SELECT 'monitored', true FROM pg_stat_activity WHERE application_name = 'failover-dashboard' AND usename IS NOT NULL;
+SELECT 'manager', application_name FROM pg_stat_activity
+ WHERE application_name ~ '^Patroni' AND usesysid IN (SELECT oid FROM pg_roles WHERE rolsuper);
 SELECT 'active_slot', slot_name FROM pg_replication_slots WHERE active;
 SELECT 'hba_error', format('line %s: %s', line_number, error) FROM pg_hba_file_rules WHERE error IS NOT NULL;
 SQL
@@ -17,6 +19,7 @@ SQL
 main() {
   local name file
   facts owner <<<"$owner"
+  takeover_phase | facts patroni_phase
   host_keys | facts host_key
   for name in synchronous_standby_names primary_slot_name sync_replication_slots; do configured "$name" | facts "$name"; done
   [ ! -e "$data/standby.signal" ] || configured primary_conninfo | facts primary_conninfo

@@ -38,6 +38,7 @@ main() {
   local name file
   facts owner <<<"$owner"
   facts home <<<"$home"
+  takeover_phase | facts patroni_phase
   facts host_name <<<"${HOSTNAME%%.*}"
   major_version | facts version
   df -B1 --output=avail "$(readlink -e "$data/pg_wal" || echo "$data")" | tail -n 1 | tr -d ' ' | facts wal_free_bytes

@@ -185,6 +185,7 @@ release_rejoin_state() {
 release_script_settings() {
   local content
   remove root 'Remove earlier settings of the scripts' "$settings".before-failover-*
+  remove root 'Remove the record of Patroni' "$patroni_record"{,.hba}
   if [ -e "$settings" ]; then
     content=$(with_block server top '' <"$settings")
     shorten_file "$settings" root "$content" 'Remove the settings of the scripts'
@@ -209,6 +210,8 @@ list_remains() {
   while read -r file; do
     [ -z "$file" ] || list_files 'A copy from before an edit' "$(readlink -m "$file")".before-failover-*
   done < <(printf '%s\n' "$hba" "$config" "$auto" && password_files && authorized_keys | cut -d ' ' -f 3-)
+  [ -n "${TO_PATRONI-}" ] || [ ! -e "/etc/systemd/system/$own_unit.service" ] ||
+    list_files 'PostgreSQL starts at boot, and Patroni does not' "/etc/systemd/system/$own_unit.service" /etc/systemd/system/*.service.d/zz-failover-dashboard.conf
   list_files 'WAL and logs that a rejoin saved' "${directory:-$home/rejoin-saved}" "$home"/not-archived-* "$data/start.log"
   for directory in "$data" "$data"/pg_wal "$data"/pg_tblspc/*; do
     [ ! -d "$directory" ] || list_files 'The data from before a rebuild' "$(readlink -m "$directory")"{.old,/.rejoin-old}*

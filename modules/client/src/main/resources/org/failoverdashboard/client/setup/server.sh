@@ -5,6 +5,8 @@ set -euo pipefail
 export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin PGDATABASE=postgres
 cd /
 settings=/etc/failover-host/${PORT:?}.conf
+# shellcheck disable=SC2034 # both exist only after a takeover from Patroni
+patroni_record=/etc/failover-host/$PORT.patroni own_unit=failover-postgresql-$PORT
 # shellcheck source=modules/client/src/main/resources/org/failoverdashboard/client/setup/systemd.sh
 . systemd.sh
 
@@ -28,7 +30,14 @@ sql() {
   as_owner env PGCONNECT_TIMEOUT=5 PGCLIENTENCODING=UTF8 PGOPTIONS='-c log_statement=none -c log_min_error_statement=panic
     -c log_min_duration_statement=-1 -c synchronous_commit=local -c lock_timeout=5s -c client_min_messages=error -c search_path=pg_catalog
     -c standard_conforming_strings=on' \
-    "$bin/psql" -w -XAtq -F $'\t' -v ON_ERROR_STOP=1 -v VERBOSITY=terse -h "$(as_owner sed -n 5p "$data/postmaster.pid")" -p "$PORT" "$@"
+    "$bin/psql" -w -XAtq -F $'\t' -v ON_ERROR_STOP=1 -v VERBOSITY=terse -h "$(socket_directory)" -p "$PORT" "$@"
+}
+
+socket_directory() {
+  local directory
+  directory=$(as_owner sed -n 5p "$data/postmaster.pid")
+  [[ $directory == [/@]* || -z $directory ]] || directory=$data/$directory
+  echo "$directory"
 }
 
 cannot_query() {
@@ -71,6 +80,7 @@ find_other_server() {
   config=$data/postgresql.conf
 }
 
+takeover_phase() { sed -n '1s/^patroni_phase=//p' "$patroni_record" 2>/dev/null || true; }
 major_version() { as_owner "$bin/postgres" -V | sed -E 's/^[^0-9]*([0-9]+).*/\1/'; }
 sshd_setting() { sshd -T -C "user=$owner,host=localhost,addr=127.0.0.1" 2>/dev/null | sed -n "s/^$1 //p" || true; }
 passfile_parameter() { sed -nE "s/.*passfile *= *'*([^' &]+).*/\1/p"; }

@@ -20,12 +20,14 @@ postmaster_pid() {
   [[ $pid =~ ^[0-9]+$ && /proc/$pid/cwd -ef $data && $(stat -c %U "/proc/$pid") == "$owner" ]] && echo "$pid"
 }
 
+service_of() { sed -nE '/\/user\.slice\//d; s/^[0-9]+:(name=systemd)?:.*\/([^/]+)\.service$/\2/p' "/proc/$1/cgroup" | sed -n 1p; }
+
 # Prints the service that runs the postmaster. A server that was started from SSH or cron is in their control group, so
 # membership alone proves nothing.
 running_unit() {
   local pid name main
   pid=$(postmaster_pid) || return 0
-  name=$(sed -nE '/\/user\.slice\//d; s/^[0-9]+:(name=systemd)?:.*\/([^/]+)\.service$/\2/p' "/proc/$pid/cgroup" | sed -n 1p)
+  name=$(service_of "$pid")
   [ -n "$name" ] || return 0
   main=$(unit_property "$name" MainPID)
   if [ "$main" = "$pid" ] || starts_postgres "$name" || is_wrapper "$name" "$main" "$pid"; then echo "$name"; fi

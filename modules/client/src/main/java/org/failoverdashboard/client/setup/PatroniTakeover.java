@@ -1,0 +1,217 @@
+package org.failoverdashboard.client.setup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.failoverdashboard.client.ApiClient;
+import org.failoverdashboard.client.ClientException;
+import org.failoverdashboard.client.ClientSession;
+import org.failoverdashboard.client.JsonTrees;
+import org.failoverdashboard.client.setup.ClusterLayout.Member;
+import org.failoverdashboard.client.setup.PatroniCluster.Phase;
+import org.failoverdashboard.client.setup.SetupOptions.PatroniMode;
+
+/**
+ * The steps that setup adds for a cluster that Patroni runs.
+ *
+ * <p>Invariant: every Patroni has confirmed the pause before the first one stops, and Failover
+ * Dashboard acts only after the last one has stopped. The store stays paused.
+ */
+final class PatroniTakeover {
+  /** Longer than the interval of a load balancer's checks, and shorter than that of a scraper. */
+  private static final int QUIET_SECONDS = 8;
+
+  /** The findings that the takeover itself resolves. */
+  private static final Set<String> RESOLVED_CHECKS = Set.of("automatic-off");
+
+  private final ClientSession session;
+  private final SetupOptions options;
+  private final PatroniControl hosts;
+  private final PatroniCluster patroni;
+  private final PatroniTranslation translation;
+  private final ClusterLayout cluster;
+
+  private PatroniTakeover(
+      ClientSession session, OperatorSsh ssh, SetupOptions options, PatroniCluster found) {
+    this.session = session;
+    this.options = options;
+    this.cluster = new PatroniTranslation(found).layout();
+    this.hosts = new PatroniControl(session, ssh, cluster);
+    this.patroni = new PatroniCluster(cluster, found.reports());
+    this.translation = new PatroniTranslation(patroni);
+    translation.applyDefaults(options);
+  }
+
+  /** Returns empty for a cluster without Patroni, and after a complete takeover. */
+  static Optional<PatroniTakeover> inspect(
+      ClientSession session,
+      OperatorSsh ssh,
+      SetupOptions options,
+      ClusterLayout layout,
+      boolean dryRun) {
+    if (!PatroniCluster.isInControl(layout)) {
+      if (options.patroni != null && !PatroniCluster.isInvolved(layout)) {
+        throw ClientException.refused(
+            "Patroni is not connected to these servers. Start it, or omit --patroni.");
+      }
+      if (layout.inventory().hasNonNull("patroni")) {
+        throw ClientException.refused(
+            "The inventory says that Patroni runs this cluster. Start Patroni, or clear the field patroni.");
+      }
+      return Optional.empty();
+    }
+    PatroniControl hosts = new PatroniControl(session, ssh, layout);
+    if (options.standbyOf != null || (options.patroni == null && !dryRun)) {
+      throw ClientException.refused(
+          "Another failover manager runs this cluster: Patroni. Evaluate a takeover with --dry-run, then use --patroni monitor or --patroni take-over.\n"
+              + hosts.describeProtection());
+    }
+    return Optional.of(new PatroniTakeover(session, ssh, options, hosts.inspect()));
+  }
+
+  ClusterLayout layout() {
+    return cluster;
+  }
+
+  boolean takesOver() {
+    return options.patroni != PatroniMode.MONITOR;
+  }
+
+  PatroniAssessment assess() {
+    return new PatroniAssessment(
+        takesOver(),
+        hosts.describeProtection(patroni),
+        hosts::describeProtection,
+        translation.describe(options),
+        translation.losses(options),
+        readinessFindings(),
+        PatroniRules.takeoverProblems(patroni));
+  }
+
+  private List<String> readinessFindings() {
+    if (cluster.inventory().isMissingNode()) {
+      return List.of(
+          "Not verified, because the checks need a login. Start with --patroni monitor, and repeat the dry run.");
+    }
+    session.api().get(path("readiness") + "?now=true");
+    JsonNode findings = session.api().get(path("readiness", "preview")).path("findings");
+    List<String> lines =
+        findings
+            .valueStream()
+            .filter(it -> !RESOLVED_CHECKS.contains(it.path("check").asText()))
+            .map(it ->
+                "%s: %s %s"
+                    .formatted(
+                        it.path("check").asText(),
+                        it.path("consequence").asText(),
+                        it.path("remedy").asText()))
+            .toList();
+    if (!lines.isEmpty()) {
+      return lines;
+    }
+    return List.of(findings.isArray() ? "No findings." : "Not verified yet. Repeat the dry run.");
+  }
+
+  /** Returns the steps from the monitored cluster to the stopped Patroni. */
+  List<PlanStep> steps(List<PlanStep> routeSteps) {
+    List<PlanStep> steps = new ArrayList<>(routeSteps);
+    steps.add(
+        new PlanStep(
+            "Wait until the clients no longer depend on Patroni",
+            List.of(
+                options.routing.skipped
+                    ? "Not verified, because of --no-routing-check"
+                    : "You install the printed haproxy.cfg on every load balancer"),
+            () -> options.routing.await(session, cluster.name(), this::routingObstacle)));
+    steps.add(
+        new PlanStep(
+            "Pause Patroni; no system fails over until the policy is set", List.of(), this::pause));
+    for (Member member : cluster.members()) {
+      steps.add(
+          new PlanStep(
+              "Stop Patroni on " + member.name() + "; PostgreSQL keeps running",
+              List.of(
+                  "Start PostgreSQL at boot with failover-postgresql-%d.service, instead of %s.service"
+                      .formatted(
+                          member.address().port(), patroni.report(member).value("patroni_unit"))),
+              () -> stop(member)));
+    }
+    return steps;
+  }
+
+  private Optional<String> routingObstacle(JsonNode clients) {
+    if (clients.path("load_balancers").isEmpty()
+        && clients.path("poolers").isEmpty()
+        && clients.path("dns").isEmpty()) {
+      return Optional.of("No load balancer asks Failover Dashboard for the primary.");
+    }
+    return RoutingOptions.addressObstacle(clients)
+        .or(() ->
+            hosts
+                    .run(
+                        cluster.primary(),
+                        "watch",
+                        new ShellScript().set("QUIET_SECONDS", QUIET_SECONDS))
+                    .value("polled")
+                    .equals("t")
+                ? Optional.of(
+                    "A load balancer or a monitor still polls Patroni's REST API on "
+                        + cluster.primary().name()
+                        + ".")
+                : Optional.empty());
+  }
+
+  private void pause() {
+    // The routing change may have taken a long time.
+    PatroniCluster current = hosts.inspect();
+    requireUnchanged(current);
+    if (cluster.inventory().hasNonNull("patroni")) {
+      session.api().update(path(), JsonTrees.object().putNull("nodes").put("patroni", ""));
+    }
+    for (Member member : cluster.members()) {
+      ObjectNode fields = translation.nodeFields(member);
+      if (!fields.isEmpty()) {
+        session.api().update(path("nodes", member.name()), fields);
+      }
+    }
+    hosts.record(Phase.TAKING_OVER);
+    if (cluster.inventory().path("paused").asBoolean()) {
+      session.api().post(path("resume"), JsonTrees.object().put("reason", "failover setup"));
+    }
+    requireUnchanged(hosts.setPaused(current, true));
+  }
+
+  private static void requireUnchanged(PatroniCluster current) {
+    List<String> problems = PatroniRules.stateProblems(current);
+    if (!problems.isEmpty()) {
+      throw ClientException.refused(String.join("\n", problems));
+    }
+  }
+
+  private void stop(Member member) {
+    hosts.run(
+        member,
+        "stop",
+        new ShellScript()
+            .set(
+                "STANDBY_NAMES",
+                patroni.isSynchronous()
+                    ? patroni.standbyListDuringMove(member, patroni::isPromotable)
+                    : "")
+            .set("OWN_SLOT", patroni.slot(member))
+            .set("SLOT_COPIES", String.join(" ", patroni.permanentSlots())));
+  }
+
+  PlanStep lastStep() {
+    return new PlanStep(
+        "Record the takeover on the hosts", List.of(), () -> hosts.record(Phase.TAKEN_OVER));
+  }
+
+  private String path(String... segments) {
+    return ApiClient.path("clusters", cluster.name())
+        + (segments.length == 0 ? "" : ApiClient.path(segments));
+  }
+}

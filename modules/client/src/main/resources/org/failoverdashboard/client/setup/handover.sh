@@ -1,0 +1,123 @@
+# shellcheck shell=bash
+# Runs one ACTION of a takeover from Patroni, or of the way back. Each is safe to repeat, and restarts no server.
+# shellcheck source=modules/client/src/main/resources/org/failoverdashboard/client/setup/server.sh
+. server.sh
+# shellcheck source=modules/client/src/main/resources/org/failoverdashboard/client/setup/edit.sh
+. edit.sh
+# shellcheck source=modules/client/src/main/resources/org/failoverdashboard/client/setup/patroni.sh
+. patroni.sh
+# shellcheck source=modules/client/src/main/resources/org/failoverdashboard/client/setup/units.sh
+. units.sh
+
+backup_suffix= # Patroni rewrites its files anyway
+start_time_setting=failover_dashboard.adopted_start_time
+
+# wait_until SECONDS COMMAND...
+wait_until() {
+  local deadline=$((SECONDS + $1))
+  until "${@:2}"; do
+    ((SECONDS < deadline)) || return
+    sleep 0.2
+  done
+}
+
+has_no_patroni_session() { ! has_patroni_session; }
+
+# The command line hides the files until the next start, which will not have it.
+settings_that_would_change() {
+  local name value
+  sql <<<"SELECT name, setting FROM pg_settings WHERE source = 'command line' AND name NOT IN ('config_file', 'data_directory')" |
+    while IFS=$'\t' read -r name value; do [ "$(configured "$name")" = "$value" ] || echo "$name"; done
+}
+
+inspect_host() {
+  settings_that_would_change | facts changed_setting
+  ! pgrep -x vip-manager >/dev/null || facts vip_manager <<<t
+  [[ $data$bin$config =~ ^[[:alnum:]_./+@-]+$ ]] || facts unusual_path <<<t
+  [ -z "$patroni_unit" ] || dependent_units | facts dependent_unit
+  [[ -z $patroni_unit || $(unit_property "$patroni_unit" PrivateTmp) != yes ]] || facts private_tmp <<<t
+}
+
+inspect() {
+  local position output
+  facts patroni_unit <<<"$patroni_unit"
+  facts patroni_phase <<<"$patroni_phase"
+  ! is_patroni_running || facts patroni_running <<<t
+  [ ! -e "$server_unit_file" ] || facts own_unit <<<t
+  position=$(sql <<<'SELECT CASE WHEN pg_is_in_recovery() THEN NULL ELSE pg_current_wal_flush_lsn() END')
+  if ! output=$(patroni_store inspect 2>&1); then
+    { grep -v '^patroni_' <<<"$output" || echo 'no response'; } | tail -n 1 | facts store_error
+  fi
+  grep '^patroni_' <<<"$output" || true
+  sql -v "position=${position:-0/0}" -v "config=$config" <<'SQL'
+SELECT 'system_identifier', system_identifier FROM pg_control_system();
+SELECT 'patroni_list', setting FROM pg_file_settings WHERE name = 'synchronous_standby_names' AND sourcefile = :'config' AND setting <> '';
+SELECT 'streaming_standby', application_name FROM pg_stat_replication WHERE state = 'streaming';
+SELECT 'sync_standby', application_name FROM pg_stat_replication WHERE sync_state IN ('sync', 'quorum');
+SELECT 'caught_up', application_name FROM pg_stat_replication WHERE flush_lsn >= :'position';
+SQL
+}
+
+# The new list applies in one reload. Patroni's own is removed, so that the way back can tell when Patroni has written one.
+replace_standby_list() {
+  sql -v "names=$STANDBY_NAMES" <<<"ALTER SYSTEM SET synchronous_standby_names = :'names'"
+  write_file "$config" - '' "$(as_owner grep -v '^synchronous_standby_names *=' "$config")" "Remove Patroni's synchronous standbys"
+}
+
+stop_patroni() {
+  adopt_server
+  block_patroni
+  systemctl stop "$patroni_unit"
+  wait_until 10 has_no_patroni_session || die "Patroni is still connected after the stop of $patroni_unit. Stop that process."
+  [ -z "$STANDBY_NAMES" ] || replace_standby_list
+  # pg_ctl restart would repeat Patroni's command line, which is a sign of Patroni.
+  write_file "$data/postmaster.opts" "$owner" '' "$bin/postgres \"-D\" \"$data\" \"--config-file=$config\"" 'Forget the options of Patroni'
+  sql -v "slot=$OWN_SLOT" -v "copies=$SLOT_COPIES" <<SQL
+SELECT extract(epoch FROM pg_postmaster_start_time()) AS started \\gset
+SET $start_time_setting = '';
+ALTER SYSTEM SET $start_time_setting = :'started';
+SELECT format('ALTER SYSTEM SET primary_slot_name = %L', :'slot') WHERE :'slot' <> '' AND current_setting('primary_slot_name') = '' \\gexec
+SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots
+ WHERE pg_is_in_recovery() AND NOT active AND slot_name = ANY (string_to_array(:'copies', ' '));
+SELECT pg_reload_conf();
+SQL
+}
+
+block_lines() { sed -n "/^# BEGIN failover setup: $1/,/^# END failover setup: $1/{/^#/!p}" "$patroni_record.hba"; }
+
+# A starting Patroni may replace pg_hba.conf, but Failover Dashboard routes the clients until the end.
+start_patroni() {
+  local hba content
+  hba=$(configured hba_file)
+  if as_owner grep -qE '^# BEGIN failover setup: (own|existing) roles' "$hba"; then
+    write_file "$patroni_record.hba" root 600 "$(as_owner cat "$hba")" 'Keep the rules of setup'
+  fi
+  unblock_patroni
+  systemctl start "$patroni_unit" && wait_until 60 has_patroni_loop ||
+    die "Patroni did not start, or cannot connect. See 'journalctl -u $patroni_unit'."
+  if [ -e "$patroni_record.hba" ]; then
+    content=$(as_owner cat "$hba" | with_block 'own roles' top "$(block_lines 'own roles')" | with_block 'existing roles' end "$(block_lines 'existing roles')")
+    write_file "$hba" - '' "$content" 'Admit Failover Dashboard again'
+  fi
+  sql <<<"SET $start_time_setting = ''; ALTER SYSTEM RESET $start_time_setting; SELECT pg_reload_conf();"
+}
+
+# Patroni writes its files before its first regular query.
+has_patroni_loop() {
+  [ "$(sql <<<"SELECT count(*) > 0 FROM pg_stat_activity WHERE application_name ~ '^Patroni' AND query ~ 'pg_last_wal_re|pg_replication_slots'")" = t ]
+}
+
+main() {
+  find_patroni || { [ "${ACTION:?}" = inspect ] && return; } || die 'Patroni was not found. Run the command again for a new plan.'
+  case $ACTION in
+    inspect) inspect; inspect_host ;;
+    progress) inspect ;;
+    watch) watch_health_checks ;;
+    record) record_patroni "${PHASE:?}" ;;
+    pause | resume) patroni_store "$ACTION" || die "Cannot $ACTION Patroni. Check its store." ;;
+    stop) stop_patroni ;;
+    list) sql -v "names=${STANDBY_NAMES:?}" <<<"ALTER SYSTEM SET synchronous_standby_names = :'names'; SELECT pg_reload_conf();" ;;
+    start) start_patroni ;;
+    remove-unit) remove_server_unit ;;
+  esac
+}
