@@ -13,11 +13,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.failover.internal.servers.DataSize;
+import org.failoverdashboard.failover.internal.servers.ManagerDetectionSql;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
@@ -31,6 +33,7 @@ final class ServerInspector {
   private static final Duration CERTIFICATE_RETRY_INTERVAL = Duration.ofSeconds(20);
   private static final Duration SIZE_MAX_AGE = Duration.ofMinutes(10);
   private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(30);
+  private static final String NOT_ADMITTED_SQLSTATE = "28000";
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
 
   /** The timeout while a failover or switchover may be waiting. */
@@ -148,7 +151,27 @@ final class ServerInspector {
     } catch (SQLException failure) {
       String sqlState = String.valueOf(failure.getSQLState());
       String message = String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
-      return failedInspection(node, sqlState, message);
+      return failedInspection(node, sqlState, message)
+          .and(sqlState.equals(NOT_ADMITTED_SQLSTATE) ? managerFacts(node) : List.of());
+    }
+  }
+
+  /** A manager that starts may replace pg_hba.conf. Only an open connection can then see it. */
+  private List<Fact> managerFacts(Node node) {
+    try {
+      return connections.with(
+          node,
+          SHORT_QUERY_TIMEOUT,
+          session ->
+              Sql.list(
+                  session,
+                  ManagerDetectionSql.MANAGERS_SQL,
+                  row ->
+                      new Fact(
+                          Kind.MANAGER, row.getString(1), row.getString(2), row.getString(3))));
+    } catch (SQLException _) {
+      // The refused login is reported anyway.
+      return List.of();
     }
   }
 
