@@ -200,9 +200,8 @@ record PatroniCluster(ClusterLayout layout, Map<HostPort, HostReport> reports) {
             .map(JsonNode::asText)
             .collect(Collectors.toSet());
     return store().path("sync_leader").asText().equals(name(layout.primary()))
-        && !recorded.isEmpty()
         && recorded.equals(Set.copyOf(primary.values("sync_standby")))
-        && primary.values("caught_up").containsAll(recorded);
+        && primary.values("caught_up").stream().anyMatch(recorded::contains);
   }
 
   /** Accepts the spellings of Patroni's parse_bool. */

@@ -77,7 +77,7 @@ record PatroniControl(ClientSession session, OperatorSsh ssh, ClusterLayout layo
     try {
       return describeProtection(inspect());
     } catch (ClientException e) {
-      return PatroniRules.UNKNOWN_PROTECTION.formatted(layout.name());
+      return PatroniMoveRules.UNKNOWN_PROTECTION.formatted(layout.name());
     }
   }
 
@@ -88,6 +88,6 @@ record PatroniControl(ClientSession session, OperatorSsh ssh, ClusterLayout layo
             .find(ApiClient.path("clusters", layout.name(), "readiness"))
             .filter(it -> it.path("ready").asBoolean())
             .isPresent();
-    return PatroniRules.describeProtection(patroni, readyHere);
+    return PatroniMoveRules.describeProtection(patroni, readyHere);
   }
 }

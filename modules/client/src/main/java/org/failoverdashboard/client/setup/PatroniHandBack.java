@@ -106,7 +106,7 @@ final class PatroniHandBack {
   }
 
   private void requireAccess() {
-    List<String> problems = PatroniRules.accessProblems(patroni);
+    List<String> problems = PatroniMoveRules.accessProblems(patroni);
     if (!problems.isEmpty()) {
       throw ClientException.refused(
           String.join("\n", problems)
@@ -153,7 +153,7 @@ final class PatroniHandBack {
   }
 
   private void resume() {
-    cluster.members().forEach(it -> hosts.run(it, "remove-unit", new ShellScript()));
+    cluster.members().forEach(it -> hosts.run(it, "restore-units", new ShellScript()));
     hosts.setPaused(hosts.inspect(), false);
     session.printMessage(hosts.describeProtection());
   }

@@ -7,11 +7,11 @@ import java.util.function.Predicate;
 import org.failoverdashboard.client.setup.ClusterLayout.Member;
 
 /** Decides whether a cluster can move from Patroni or back, and which system protects it. */
-final class PatroniRules {
+final class PatroniMoveRules {
   static final String UNKNOWN_PROTECTION =
-      "It is unknown which system protects %s, because a host, Patroni's store or the instance did not respond.";
+      "It is unknown which system protects %s, because Patroni, its store or the instance could not be inspected.";
 
-  private PatroniRules() {}
+  private PatroniMoveRules() {}
 
   static String describeProtection(PatroniCluster patroni, boolean readyHere) {
     String name = patroni.layout().name();
@@ -19,7 +19,10 @@ final class PatroniRules {
     if (patroni.running().isEmpty() && readyHere) {
       return "Failover Dashboard protects " + name + ", and Patroni is stopped.";
     }
-    if (!patroni.running().isEmpty() && !patroni.config().isObject()) {
+    boolean runsElsewhere =
+        PatroniCluster.runsPatroni(patroni.layout())
+            && !patroni.select(it -> !patroni.local(it).isObject()).isEmpty();
+    if (runsElsewhere || (!patroni.running().isEmpty() && !patroni.config().isObject())) {
       return UNKNOWN_PROTECTION.formatted(name);
     }
     String cause;
@@ -95,6 +98,9 @@ final class PatroniRules {
     if (hasSection.test("kubernetes")) {
       problems.add("Patroni with Kubernetes is not supported. Keep monitoring it.");
     }
+    if (!report.json("patroni_store").at("/config/standby_cluster").isEmpty()) {
+      problems.add("Patroni's standby clusters are not supported, nor a cluster that feeds one.");
+    }
     if (hasSection.test("citus")) {
       problems.add("Citus is not supported, because Patroni maintains its node table.");
     }
@@ -136,9 +142,6 @@ final class PatroniRules {
 
   private static List<String> configurationProblems(PatroniCluster patroni) {
     List<String> problems = new ArrayList<>();
-    if (!patroni.config().path("standby_cluster").isEmpty()) {
-      problems.add("A standby cluster is not supported. Keep monitoring it.");
-    }
     if (patroni.isSynchronous() && patroni.config().path("synchronous_node_count").asInt(1) > 1) {
       problems.add(
           "synchronous_node_count above 1 is not supported, because commits here wait for one standby. Lower it first, if that is enough.");
@@ -166,7 +169,7 @@ final class PatroniRules {
       if (!entry.path("state").asText().equals("running")
           || entry.hasNonNull("scheduled_restart")) {
         problems.add(
-            "Patroni is busy with %s, or has scheduled its restart. Wait, or run 'patronictl flush'."
+            "%s is not a running member in Patroni's store, or its restart is scheduled. Check 'patronictl list'."
                 .formatted(member.name()));
       }
     }

@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
 import org.failoverdashboard.client.JsonTrees;
 import org.failoverdashboard.client.setup.ClusterLayout.Member;
 import org.failoverdashboard.client.setup.PatroniCluster.Phase;
+import org.failoverdashboard.client.setup.SetupOptions.Durability;
 import org.failoverdashboard.client.setup.SetupOptions.PatroniMode;
 
 /**
@@ -25,7 +27,22 @@ final class PatroniTakeover {
   private static final int QUIET_SECONDS = 8;
 
   /** The findings that the takeover itself resolves. */
-  private static final Set<String> RESOLVED_CHECKS = Set.of("automatic-off");
+  private static final Set<String> RESOLVED_CHECKS =
+      Set.of(
+          "automatic-failover-off",
+          "no-rejoin-command",
+          "no-password-line",
+          "right-to-promote",
+          "right-to-fence",
+          "right-to-see",
+          "slots-missing",
+          "slots-missing-synchronous",
+          "wal-not-retained",
+          "wal-retention-low");
+
+  /** The findings that depend on the replication settings, which a takeover replaces. */
+  private static final Set<String> DURABILITY_CHECKS =
+      Set.of("less-protected-after", "other-name", "rejoins-uncounted", "loss-not-allowed");
 
   private final ClientSession session;
   private final SetupOptions options;
@@ -88,7 +105,7 @@ final class PatroniTakeover {
         translation.describe(options),
         translation.losses(options),
         readinessFindings(),
-        PatroniRules.takeoverProblems(patroni));
+        PatroniMoveRules.takeoverProblems(patroni));
   }
 
   private List<String> readinessFindings() {
@@ -101,7 +118,7 @@ final class PatroniTakeover {
     List<String> lines =
         findings
             .valueStream()
-            .filter(it -> !RESOLVED_CHECKS.contains(it.path("check").asText()))
+            .filter(it -> !isResolved(it))
             .map(it ->
                 "%s: %s %s"
                     .formatted(
@@ -113,6 +130,14 @@ final class PatroniTakeover {
       return lines;
     }
     return List.of(findings.isArray() ? "No findings." : "Not verified yet. Repeat the dry run.");
+  }
+
+  private boolean isResolved(JsonNode finding) {
+    String check = finding.path("check").asText();
+    return RESOLVED_CHECKS.contains(check)
+        || (DURABILITY_CHECKS.contains(check) && options.durability != Durability.KEEP)
+        || (check.equals("superuser-session")
+            && !finding.path("consequence").asText().matches(".* via (?!Patroni).*"));
   }
 
   /** Returns the steps from the monitored cluster to the stopped Patroni. */
@@ -128,7 +153,11 @@ final class PatroniTakeover {
             () -> options.routing.await(session, cluster.name(), this::routingObstacle)));
     steps.add(
         new PlanStep(
-            "Pause Patroni; no system fails over until the policy is set", List.of(), this::pause));
+            "Pause Patroni; no system fails over until the policy is set",
+            cluster.inventory().path("paused").asBoolean()
+                ? List.of("End the pause in Failover Dashboard")
+                : List.of(),
+            this::pause));
     for (Member member : cluster.members()) {
       steps.add(
           new PlanStep(
@@ -185,7 +214,7 @@ final class PatroniTakeover {
   }
 
   private static void requireUnchanged(PatroniCluster current) {
-    List<String> problems = PatroniRules.stateProblems(current);
+    List<String> problems = PatroniMoveRules.stateProblems(current);
     if (!problems.isEmpty()) {
       throw ClientException.refused(String.join("\n", problems));
     }
@@ -206,8 +235,29 @@ final class PatroniTakeover {
   }
 
   PlanStep lastStep() {
-    return new PlanStep(
-        "Record the takeover on the hosts", List.of(), () -> hosts.record(Phase.TAKEN_OVER));
+    return new PlanStep("Record the takeover on the hosts", List.of(), this::finish);
+  }
+
+  /** After a reload, the old HAProxy process keeps its sessions, but checks no server. */
+  private void finish() {
+    hosts.record(Phase.TAKEN_OVER);
+    String addresses =
+        session
+            .api()
+            .get(path("clients"))
+            .path("load_balancers")
+            .valueStream()
+            .map(JsonNode::asText)
+            .collect(Collectors.joining(" "));
+    long sessions =
+        hosts
+            .run(cluster.primary(), "old-sessions", new ShellScript().set("ADDRESSES", addresses))
+            .number("sessions");
+    if (sessions > 0) {
+      session.printMessage(
+          "Warning: Client sessions that are older than the takeover: %d. An old HAProxy process may hold them, and would not follow a failover. Let the applications reconnect, or restart HAProxy."
+              .formatted(sessions));
+    }
   }
 
   private String path(String... segments) {

@@ -156,7 +156,8 @@ record PatroniTranslation(PatroniCluster patroni) {
         "patronictl and Patroni's REST API stop. So do the health checks, metrics and backup scripts that use them.");
     losses.add(
         "Settings are no longer distributed. Change them on each node; readiness reports differences.");
-    losses.add("A crashed server is not restarted in place. A primary is failed over instead.");
+    losses.add(
+        "A crashed server is not restarted in place. A primary is failed over, and a standby raises an alert.");
     LOSSES_BY_KEY.forEach((key, loss) -> {
       if (!patroni.config().path("postgresql").path(key).isMissingNode()
           || anyMember(

@@ -59,9 +59,19 @@ SQL
 }
 
 # The new list applies in one reload. Patroni's own is removed, so that the way back can tell when Patroni has written one.
+# A list that is already managed belongs to the leader instance.
 replace_standby_list() {
-  sql -v "names=$STANDBY_NAMES" <<<"ALTER SYSTEM SET synchronous_standby_names = :'names'"
+  [[ $(configured synchronous_standby_names) == *'"failover-dashboard: managed"'* ]] ||
+    sql -v "names=$STANDBY_NAMES" <<<"ALTER SYSTEM SET synchronous_standby_names = :'names'"
   write_file "$config" - '' "$(as_owner grep -v '^synchronous_standby_names *=' "$config")" "Remove Patroni's synchronous standbys"
+}
+
+# Patroni writes its default to postgresql.conf, where it would count as the user's choice and override the policy.
+manage_wal_retention() {
+  local line="wal_keep_size = '128MB'"
+  as_owner grep -qxF "$line" "$config" || return 0
+  as_owner grep -q '^wal_keep_size' "$data/postgresql.auto.conf" || sql <<<"ALTER SYSTEM SET wal_keep_size = '134217728B'"
+  write_file "$config" - '' "$(as_owner grep -vxF "$line" "$config")" "Remove Patroni's default WAL retention"
 }
 
 stop_patroni() {
@@ -70,6 +80,7 @@ stop_patroni() {
   systemctl stop "$patroni_unit"
   wait_until 10 has_no_patroni_session || die "Patroni is still connected after the stop of $patroni_unit. Stop that process."
   [ -z "$STANDBY_NAMES" ] || replace_standby_list
+  manage_wal_retention
   # pg_ctl restart would repeat Patroni's command line, which is a sign of Patroni.
   write_file "$data/postmaster.opts" "$owner" '' "$bin/postgres \"-D\" \"$data\" \"--config-file=$config\"" 'Forget the options of Patroni'
   sql -v "slot=$OWN_SLOT" -v "copies=$SLOT_COPIES" <<SQL
@@ -83,6 +94,14 @@ SELECT pg_reload_conf();
 SQL
 }
 
+count_old_sessions() {
+  sql -v "addresses=$ADDRESSES" -v "stopped=$(stat -c %Y "$(patroni_block)")" <<'SQL'
+SELECT 'sessions', count(*) FROM pg_stat_activity
+ WHERE backend_type = 'client backend' AND application_name !~ '^failover-dashboard'
+   AND host(client_addr) = ANY (string_to_array(:'addresses', ' ')) AND backend_start < to_timestamp(:'stopped');
+SQL
+}
+
 block_lines() { sed -n "/^# BEGIN failover setup: $1/,/^# END failover setup: $1/{/^#/!p}" "$patroni_record.hba"; }
 
 # A starting Patroni may replace pg_hba.conf, but Failover Dashboard routes the clients until the end.
@@ -92,9 +111,12 @@ start_patroni() {
   if as_owner grep -qE '^# BEGIN failover setup: (own|existing) roles' "$hba"; then
     write_file "$patroni_record.hba" root 600 "$(as_owner cat "$hba")" 'Keep the rules of setup'
   fi
-  unblock_patroni
-  systemctl start "$patroni_unit" && wait_until 60 has_patroni_loop ||
+  # Patroni 3.0 writes no list while its store still names the standby that it would choose.
+  [ -e "$data/standby.signal" ] || as_owner grep -q '^synchronous_standby_names' "$config" || patroni_store clear-sync
+  [ ! -e "$server_unit_file" ] || unblock_patroni
+  if ! systemctl start "$patroni_unit" || ! wait_until 60 has_patroni_loop; then
     die "Patroni did not start, or cannot connect. See 'journalctl -u $patroni_unit'."
+  fi
   if [ -e "$patroni_record.hba" ]; then
     content=$(as_owner cat "$hba" | with_block 'own roles' top "$(block_lines 'own roles')" | with_block 'existing roles' end "$(block_lines 'existing roles')")
     write_file "$hba" - '' "$content" 'Admit Failover Dashboard again'
@@ -117,7 +139,8 @@ main() {
     pause | resume) patroni_store "$ACTION" || die "Cannot $ACTION Patroni. Check its store." ;;
     stop) stop_patroni ;;
     list) sql -v "names=${STANDBY_NAMES:?}" <<<"ALTER SYSTEM SET synchronous_standby_names = :'names'; SELECT pg_reload_conf();" ;;
+    old-sessions) count_old_sessions ;;
     start) start_patroni ;;
-    remove-unit) remove_server_unit ;;
+    restore-units) restore_units ;;
   esac
 }

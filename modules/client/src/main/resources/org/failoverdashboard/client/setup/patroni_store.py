@@ -1,6 +1,6 @@
-"""Reads Patroni's configuration and store, or pauses it. Patroni's own interpreter and libraries run this.
+"""Reads Patroni's configuration and store, and changes the latter. Patroni's own interpreter and libraries run this.
 
-Usage: patroni_store.py data-directory|inspect|pause|resume PATRONI_PROGRAM [CONFIGURATION]
+Usage: patroni_store.py data-directory|inspect|pause|resume|clear-sync PATRONI_PROGRAM [CONFIGURATION]
 """
 
 import json
@@ -73,6 +73,8 @@ def main(action: str, path: str) -> None:
     dcs = get_dcs({**config, "patronictl": True, "loop_wait": 3, "ttl": 30, "retry_timeout": 5})
     if action == "inspect":
         print_fact("patroni_store", describe_store(dcs.get_cluster()))
+    elif action == "clear-sync":
+        dcs.delete_sync_state()
     else:
         set_paused(dcs, action == "pause")
 

@@ -77,7 +77,7 @@ release_passwords() {
         content=$(as_owner cat "$file" | with_block "port $PORT" top '')
       fi
       shorten_file "$file" "$owner" "$content" "Remove the passwords of $SUBJECT"
-      [ -z "$kept" ] || stays "For replication: the standby's password ($file)"
+      [[ -z $kept || -n ${TO_PATRONI-} ]] || stays "For replication: the standby's password ($file)"
     done
   done < <(password_files)
 }
@@ -204,6 +204,7 @@ list_remains() {
   local file hba names auto=$data/postgresql.auto.conf directory
   hba=$(configured hba_file) directory=$(saved SAVE_DIRECTORY)
   names=$(as_owner grep -soE '^(wal_log_hints|tcp_keepalives_idle|tcp_keepalives_interval|primary_conninfo|primary_slot_name|hot_standby_feedback|sync_replication_slots|synchronous_commit|default_transaction_read_only)' "$auto" | sort -u | xargs) || true
+  [ -z "${TO_PATRONI-}" ] || names=$(xargs -n 1 <<<"$names" | sed '/^primary_/d' | xargs)
   [ -z "$names" ] || stays "The settings ${names// /, } ($auto)"
   ! has_block "$hba" 'rules of the primary' || stays "The rules that were copied from the primary ($hba)"
   ! has_block "$config" settings || stays "The settings that were copied from the primary ($config)"
@@ -228,7 +229,7 @@ main() {
   read_arguments "$@"
   [ ! -e "$state.lock" ] || as_owner flock -w 15 "$state.lock" true || die 'A rejoin or restart is running. Wait until it has ended.'
   if is_running; then
-    release_slots
+    [ -n "${TO_PATRONI-}" ] || release_slots # Patroni keeps or drops the copies itself
   elif [[ -z ${PEERS-} && -n $data ]]; then
     list_files 'A replication slot of the stopped server' "$data"/pg_replslot/*
   fi

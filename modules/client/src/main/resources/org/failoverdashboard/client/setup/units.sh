@@ -69,9 +69,11 @@ adopt_server() {
   fi
 }
 
-remove_server_unit() {
+restore_units() {
   local main
   [ -e "$server_unit_file" ] || return 0
+  rm -f "$(patroni_block)"
+  rmdir "$(dirname "$(patroni_block)")" 2>/dev/null || true
   main=$(unit_property "$own_unit" MainPID)
   with_override stop KillMode=none
   if [[ $main != 0 && $main != "$(postmaster_pid)" ]]; then pkill -P "$main" -x tail || true; fi
@@ -80,25 +82,29 @@ remove_server_unit() {
   systemctl daemon-reload
 }
 
-# A unit in /etc cannot be masked. The other settings keep its stop from affecting the server.
-block_patroni() {
+# write_patroni_block ASSERTION: keeps a stop or a failed start of Patroni from ending the server in its control group.
+write_patroni_block() {
   [ -d "$(dirname "$(patroni_block)")" ] || install -d -m 755 "$(dirname "$(patroni_block)")"
   write_file "$(patroni_block)" root 644 "# Failover Dashboard manages this cluster. To hand it back, run 'failover release'.
 [Unit]
-AssertPathExists=!$(patroni_block)
+$1
 
 [Service]
 KillMode=process
 ExecStop=
 ExecStopPost=
-RuntimeDirectoryPreserve=yes" 'Keep Patroni from starting'
-  systemctl disable -q "$patroni_unit"
+RuntimeDirectoryPreserve=yes" "Override Patroni's unit"
+}
+
+# A unit in /etc cannot be masked.
+block_patroni() {
+  write_patroni_block "AssertPathExists=!$(patroni_block)"
+  systemctl disable -q --no-reload "$patroni_unit"
   systemctl daemon-reload
 }
 
 unblock_patroni() {
-  rm -f "$(patroni_block)"
-  rmdir "$(dirname "$(patroni_block)")" 2>/dev/null || true
+  write_patroni_block ''
   [ "$patroni_enabled" != enabled ] || systemctl enable -q --no-reload "$patroni_unit"
   systemctl daemon-reload
 }
