@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Runs the benchmarks that use test fixtures. Sourced; needs say.sh, packages.sh, node.sh, maven.sh, REPO and JAVA_HOME.
+# Runs the benchmarks that use test fixtures. Sourced; needs say.sh, packages.sh, node.sh, maven.sh, REPO, SCRIPTS and JAVA_HOME.
 
 # bench_with_junit NAME CLASSES OPTION...: runs the methods tagged "bench" in classes of the web application.
 bench_with_junit() {
@@ -40,6 +40,13 @@ bench_latency() {
   need "The latency benchmark" prometheus-alertmanager
   need "The latency benchmark" slapd /usr/sbin/slapd
   bench_with_junit latency AlertsIT,LargeDirectoryIT
+}
+
+bench_migration() {
+  [[ $# = 0 || $# = 2 && $1 == --patroni ]] || die "Unknown option '$1'. Usage: ./failover bench migration [--patroni PROGRAM]"
+  . "$SCRIPTS/suites.sh"
+  install_prerequisites migration
+  bench_with_junit migration PatroniMigrationBenchIT ${2:+"-Dpatroni=$(readlink -f "$2")"}
 }
 
 # compile_tests MODULE LOG: builds the tests of a module in modules/testing, and changes to its directory.

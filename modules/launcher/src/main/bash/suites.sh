@@ -4,7 +4,7 @@
 
 # In the order of the CI rotation.
 SUITES="storage monitoring operations access identity pages forms alerts failover leader switchover routing clients
-  rejoin host-safety setup regions instances control-plane group managers large-fleets"
+  rejoin host-safety setup regions instances control-plane group managers migration large-fleets"
 # These build releases or need programs that the distributions lack, so --all leaves them out.
 RELEASE_SUITES="upgrade packages kubernetes campaign"
 
@@ -54,6 +54,19 @@ need_postgres_version() {
     die "The campaign needs PostgreSQL $1. Install the package postgresql-$1, or micromamba, which fetches it from conda-forge."
   progress "Installing PostgreSQL $1" "$log" micromamba create -y -p "$prefix" --override-channels -c conda-forge "postgresql=$1" ||
     die "Cannot install PostgreSQL $1. See $log"
+}
+
+# need_patroni_image PURPOSE: downloads the root directory of the hosts that systemd-nspawn boots.
+need_patroni_image() {
+  local image=$REPO/target/patroni-image log=$REPO/.failover/logs/patroni-image.log
+  local packages=systemd-sysv,systemd-container,dbus,libpam-systemd,openssh-server,sudo,iproute2,procps,curl,ca-certificates
+  [ ! -d "$image" ] || return 0
+  need "$1" debootstrap /usr/sbin/debootstrap
+  rm -rf "$image.new"
+  progress "Downloading Debian with Patroni" "$log" /usr/sbin/debootstrap --variant=minbase \
+    "--include=$packages,postgresql,haproxy,patroni,python3-etcd,python3-systemd,etcd-server" bookworm "$image.new" ||
+    die "Cannot download Debian. See $log"
+  mv "$image.new" "$image"
 }
 
 # Builds the commit of the newest compatibility fixture in target/earlier. A release that was unpacked there is kept.
@@ -154,6 +167,11 @@ install_prerequisites() {
       need "$purpose" etcd-server etcd
       /usr/bin/python3 -c 'import etcd' 2>/dev/null || need "$purpose" python3-etcd
       need "$purpose" patroni
+      ;;
+    migration)
+      need_hosts "$purpose"
+      need "$purpose" openssh-client ssh-keygen
+      need_patroni_image "$purpose"
       ;;
     upgrade)
       need_postgres "$purpose"

@@ -3,6 +3,7 @@ package org.failoverdashboard.web.system;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,10 +41,19 @@ final class DebianHosts implements AutoCloseable {
   }
 
   static DebianHosts start(Path directory, Path repository) throws IOException {
+    return start(
+        directory,
+        repository,
+        Path.of("src/test/resources/debian-hosts.sh").toAbsolutePath(),
+        List.of());
+  }
+
+  /** Creates the hosts with another script that keeps the contract of debian-hosts.sh. */
+  static DebianHosts start(Path directory, Path repository, Path script, List<String> arguments)
+      throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
     Path hosts = Files.createDirectory(directory.resolve("hosts"));
     Path logFile = directory.resolve("hosts.log");
-    String script = Path.of("src/test/resources/debian-hosts.sh").toAbsolutePath().toString();
     List<String> command =
         List.of(
             "unshare",
@@ -54,10 +64,10 @@ final class DebianHosts implements AutoCloseable {
             "--kill-child",
             "--mount-proc",
             "bash",
-            script,
+            script.toString(),
             hosts.toString());
     Process namespaceProcess =
-        new ProcessBuilder(command)
+        new ProcessBuilder(Stream.concat(command.stream(), arguments.stream()).toList())
             .redirectErrorStream(true)
             .redirectOutput(logFile.toFile())
             .start();
@@ -118,6 +128,30 @@ final class DebianHosts implements AutoCloseable {
     builder.environment().put("PGPASSWORD", databasePassword);
     configureEnvironment(builder.environment());
     return run(builder, "");
+  }
+
+  /** Acts on a running command. Its process is the parent of the program. */
+  interface Reaction {
+    void run(Process process) throws IOException;
+  }
+
+  /** Runs a command of the program, and reacts to the first line that starts with the cue. */
+  Said runCli(String command, String cue, Reaction reaction) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(launchCommand(command)).redirectErrorStream(true);
+    configureEnvironment(builder.environment());
+    Process process = builder.start();
+    StringBuilder text = new StringBuilder();
+    boolean reacted = false;
+    try (BufferedReader output = process.inputReader(UTF_8)) {
+      for (String line = output.readLine(); line != null; line = output.readLine()) {
+        text.append(line).append('\n');
+        if (!reacted && line.startsWith(cue)) {
+          reacted = true;
+          reaction.run(process);
+        }
+      }
+    }
+    return new Said(process.onExit().join().exitValue(), text.toString());
   }
 
   /** Runs it until it says so. */

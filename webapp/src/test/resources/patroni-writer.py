@@ -1,0 +1,28 @@
+"""Commits a row through HAProxy every 20 ms. Logs each acknowledged row, its time and the standbys that it waited for."""
+
+import time
+
+import psycopg2
+
+ADDRESS = "host=127.0.0.1 user=app password=app dbname=postgres connect_timeout=2"
+INSERT = "INSERT INTO payment VALUES (%s) RETURNING current_setting('synchronous_standby_names')"
+
+
+def main() -> None:
+    connection = None
+    with open("/var/log/writer", "a", buffering=1, encoding="utf-8") as log:
+        while True:
+            row = time.time_ns()
+            try:
+                connection = connection or psycopg2.connect(ADDRESS)
+                connection.autocommit = True
+                cursor = connection.cursor()
+                cursor.execute(INSERT, (row,))
+                print("ok", row, time.time_ns() // 1_000_000, cursor.fetchone()[0], sep="\t", file=log)
+            except psycopg2.Error as error:
+                print("error", row, 0, " ".join(str(error).split()), sep="\t", file=log)
+                connection = None
+            time.sleep(0.02)
+
+
+main()
