@@ -160,7 +160,7 @@ final class PatroniMigrationIT {
     deployment.reconnectClient();
     assertThat(deployment.primary()).isNotEqualTo(1);
 
-    assertThat(deployment.handBack()).contains(PATRONI_PROTECTS).doesNotContain("NO SYSTEM");
+    assertThat(deployment.handBack()).contains(PATRONI_PROTECTS + "\nDone.");
 
     deployment.assertUndisturbed();
     assertThat(deployment.startTimes()).isEqualTo(startTimes);

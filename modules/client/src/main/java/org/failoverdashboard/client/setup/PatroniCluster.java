@@ -182,8 +182,10 @@ record PatroniCluster(ClusterLayout layout, Map<HostPort, HostReport> reports) {
   /** Whether Patroni could take over the commits now, with a list of its own. */
   boolean hasOwnStandbyList() {
     HostReport primary = report(layout.primary());
-    return !primary.value("patroni_list").isEmpty()
+    // In strict mode, Patroni starts with *, which any WAL receiver would satisfy.
+    return primary.value("patroni_list").matches("[^*]+")
         && layout.membersExcept(layout.primary()).stream()
+            .filter(it -> !local(it).path("tags").hasNonNull("replicatefrom"))
             .allMatch(it -> primary.values("streaming_standby").contains(name(it)));
   }
 

@@ -139,12 +139,13 @@ final class PatroniHandBack {
   }
 
   private void handOverCommits() {
-    if (patroni.isSynchronous()) {
+    boolean needsStandby = patroni.isSynchronous() && cluster.members().size() > 1;
+    if (needsStandby) {
       hosts.await(
           patroni, PatroniCluster::hasOwnStandbyList, "Patroni has chosen no synchronous standby");
     }
     session.api().delete(path("synchronous-replication"));
-    if (patroni.isSynchronous()) {
+    if (needsStandby) {
       hosts.await(
           patroni,
           PatroniCluster::hasSynchronousStandby,

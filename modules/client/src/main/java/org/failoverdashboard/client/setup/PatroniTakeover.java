@@ -98,12 +98,13 @@ final class PatroniTakeover {
   }
 
   PatroniAssessment assess() {
+    boolean known = PatroniMoveRules.accessProblems(patroni).isEmpty();
     return new PatroniAssessment(
         takesOver(),
         hosts.describeProtection(patroni),
         hosts::describeProtection,
-        translation.describe(options),
-        translation.losses(options),
+        known ? translation.describe(options) : List.of(),
+        known ? translation.losses(options) : List.of(),
         readinessFindings(),
         PatroniMoveRules.takeoverProblems(patroni));
   }
@@ -114,7 +115,7 @@ final class PatroniTakeover {
           "Not verified, because the checks need a login. Start with --patroni monitor, and repeat the dry run.");
     }
     session.api().get(path("readiness") + "?now=true");
-    JsonNode findings = session.api().get(path("readiness", "preview")).path("findings");
+    JsonNode findings = preview().path("findings");
     List<String> lines =
         findings
             .valueStream()
@@ -130,6 +131,16 @@ final class PatroniTakeover {
       return lines;
     }
     return List.of(findings.isArray() ? "No findings." : "Not verified yet. Repeat the dry run.");
+  }
+
+  /** An instance without this resource would also never manage a server that Patroni started. */
+  private JsonNode preview() {
+    return session
+        .api()
+        .find(path("readiness", "preview"))
+        .orElseThrow(() ->
+            ClientException.refused(
+                "This release of the instance cannot take over from Patroni. Upgrade all instances first."));
   }
 
   private boolean isResolved(JsonNode finding) {
@@ -194,6 +205,7 @@ final class PatroniTakeover {
   }
 
   private void pause() {
+    preview();
     // The routing change may have taken a long time.
     PatroniCluster current = hosts.inspect();
     requireUnchanged(current);

@@ -136,6 +136,22 @@ class PatroniMoveTest {
   }
 
   @Test
+  void handBackWaitsForTheListAndEveryDirectStandby() {
+    primaryHost += "streaming_standby\tDB_2\nstreaming_standby\tdb3\n";
+    lastMember.putObject("tags").put("replicatefrom", "DB_2");
+    assertThat(patroni().hasOwnStandbyList()).isFalse();
+
+    primaryHost += "patroni_list\t*\n";
+    assertThat(patroni().hasOwnStandbyList()).isFalse();
+
+    primaryHost = primaryHost.replace("*", "DB_2");
+    assertThat(patroni().hasOwnStandbyList()).isTrue();
+
+    lastMember.remove("tags");
+    assertThat(patroni().hasOwnStandbyList()).isFalse();
+  }
+
+  @Test
   void unfinishedMoveNamesBothWaysOut() {
     lastHost = "patroni_phase\ttaking-over";
 
