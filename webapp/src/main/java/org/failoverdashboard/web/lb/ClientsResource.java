@@ -79,7 +79,7 @@ public class ClientsResource {
         paths.address(cluster.id()).orElse(null),
         inventory.port(name).map(ClusterPort::port).orElse(null),
         inventory.port(name).map(ClusterPort::readPort).orElse(null),
-        polls.survey(cluster).sightings().stream().map(it -> it.dependent().address()).toList());
+        polls.addresses(cluster));
   }
 
   @GET

@@ -134,6 +134,11 @@ public final class LoadBalancerPolls {
         sinceNanos == null ? Duration.ZERO : Duration.ofNanos(now - sinceNanos));
   }
 
+  /** Returns the addresses of those clients. */
+  public List<String> addresses(Cluster cluster) {
+    return survey(cluster).sightings().stream().map(it -> it.dependent().address()).toList();
+  }
+
   private TrackedDependent.Sighting sighting(Cluster cluster, String client, List<Series> polls) {
     Series latest = Collections.max(polls, Comparator.comparingLong(Series::lastNanos));
     Instant at = time.now().minusNanos(time.nanoTime() - latest.lastNanos());
