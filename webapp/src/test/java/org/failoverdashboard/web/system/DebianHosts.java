@@ -130,13 +130,13 @@ final class DebianHosts implements AutoCloseable {
     return run(builder, "");
   }
 
-  /** Acts on a running command. Its process is the parent of the program. */
+  /** A callback for a running CLI command. The process is nsenter, the parent of the JVM. */
   interface Reaction {
     void run(Process process) throws IOException;
   }
 
-  /** Runs a command of the program, and reacts to the first line that starts with the cue. */
-  Said runCli(String command, String cue, Reaction reaction) throws IOException {
+  /** Runs a CLI command, and calls the callback at the first output line with that prefix. */
+  Said runCli(String command, String prefix, Reaction reaction) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(launchCommand(command)).redirectErrorStream(true);
     configureEnvironment(builder.environment());
     Process process = builder.start();
@@ -145,7 +145,7 @@ final class DebianHosts implements AutoCloseable {
     try (BufferedReader output = process.inputReader(UTF_8)) {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
         text.append(line).append('\n');
-        if (!reacted && line.startsWith(cue)) {
+        if (!reacted && line.startsWith(prefix)) {
           reacted = true;
           reaction.run(process);
         }

@@ -39,7 +39,7 @@ final class PatroniInterruptionIT {
       started.routeThroughDashboard();
       assertThat(started.run(0, SETUP + " --dry-run")).contains(PATRONI_PROTECTS);
       kill(QUICK_TAKE_OVER, "Pause Patroni", "Stop Patroni on db1");
-      assertThat(pressCtrlC(QUICK_TAKE_OVER, "Stop Patroni on db2")).contains(UNPROTECTED);
+      assertThat(terminate(QUICK_TAKE_OVER, "Stop Patroni on db2")).contains(UNPROTECTED);
 
       // Undoes the takeover, except for the routing.
       assertThat(started.run(3, RELEASE + " --routing-timeout 0"))
@@ -59,7 +59,7 @@ final class PatroniInterruptionIT {
       started.assertUndisturbed();
 
       kill(RELEASE, "Pause billing", "Start the paused Patroni on db1");
-      assertThat(pressCtrlC(RELEASE, "Let Patroni choose")).contains(UNPROTECTED);
+      assertThat(terminate(RELEASE, "Let Patroni choose")).contains(UNPROTECTED);
       // Undoes the hand-back.
       assertThat(started.takeOver()).contains(DASHBOARD_PROTECTS);
       started.assertUndisturbed();
@@ -82,8 +82,8 @@ final class PatroniInterruptionIT {
     }
   }
 
-  /** Returns the command's last line. */
-  private String pressCtrlC(String command, String step) throws IOException {
+  /** Sends SIGTERM, which the JVM handles like Ctrl-C, and returns the last line of output. */
+  private String terminate(String command, String step) throws IOException {
     return signal(command, step, "TERM").lines().toList().getLast();
   }
 
