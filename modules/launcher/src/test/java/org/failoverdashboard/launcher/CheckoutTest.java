@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code ./failover} in a checkout where nothing is real but the script itself. */
 class CheckoutTest {
   private static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();
-  private static final Path SCRIPTS = Path.of("modules", "launcher", "src", "main", "bash");
+  private static final Path SCRIPTS = Path.of("scripts");
 
   /** Builds what the real one would, with the rights that Liberty's archive has. */
   private static final String FAKE_MAVEN_SCRIPT =

@@ -42,7 +42,7 @@ final class IntegrationTestStatusIT {
 
     Process process =
         new ProcessBuilder(
-                "bash", "-c", SCRIPT, ROOT.resolve("modules/launcher/src/main/bash").toString())
+                "bash", "-c", SCRIPT, ROOT.resolve("scripts").toString())
             .directory(checkout.toFile())
             .redirectErrorStream(true)
             .start();

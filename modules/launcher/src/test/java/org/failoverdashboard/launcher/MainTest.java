@@ -100,7 +100,7 @@ class MainTest {
   @Test
   void manualUsesOnlyExistingCommandsAndOptions() throws IOException {
     CommandLine root = Cli.parser(Main.COMMANDS);
-    String developmentHelp = Files.readString(Path.of("src/main/bash/help.txt"));
+    String developmentHelp = Files.readString(ROOT.resolve("scripts/help.txt"));
     List<MatchResult> examples = new ArrayList<>();
     try (Stream<Path> rootFiles = Files.list(ROOT);
         Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {

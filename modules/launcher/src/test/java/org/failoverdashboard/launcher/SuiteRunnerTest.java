@@ -102,7 +102,7 @@ final class SuiteRunnerTest {
                 "bash",
                 "-c",
                 SCRIPT + command,
-                Path.of("src/main/bash").toAbsolutePath().toString())
+                Path.of("../../scripts").toAbsolutePath().toString())
             .directory(checkout.toFile())
             .redirectErrorStream(true)
             .start();

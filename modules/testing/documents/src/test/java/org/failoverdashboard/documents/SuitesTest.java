@@ -22,7 +22,7 @@ final class SuitesTest {
   private static final List<String> CORE_AND_BENCH = List.of("core", "bench");
 
   private final List<String> suites =
-      matches("^(?:RELEASE_)?SUITES=\"([^\"]*)\"", read("modules/launcher/src/main/bash/suites.sh"))
+      matches("^(?:RELEASE_)?SUITES=\"([^\"]*)\"", read("scripts/suites.sh"))
           .stream()
           .flatMap(Pattern.compile("\\s+")::splitAsStream)
           .toList();

@@ -5,7 +5,7 @@
 # or a ShellCheck directive.
 shell_scripts() {
   grep -rlIE --null '^(#!.*[/ ](ba)?sh|# shellcheck shell=bash)$' --exclude-dir={target,node_modules} --exclude='*.md' \
-    failover .ci docs modules webapp
+    failover .ci docs modules scripts webapp
 }
 
 # eslint_node DIRECTORY LOG: prints a Node.js that can run ESLint. Ubuntu 24.04 has an older one, but Playwright, which the
