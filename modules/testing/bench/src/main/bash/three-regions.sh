@@ -13,7 +13,7 @@ if [ "$1" = sandbox ]; then
   PATH=$PATH:/usr/sbin:$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1)
   programs='etcd patroni' packages='etcd-server patroni python3-etcd'
   export CONTROL_PLANE=patroni BENCH=$4
-  [[ $4 != group && $* != *'--control-plane group'* ]] || CONTROL_PLANE=group programs=pg_rewind packages=
+  [[ $4 != group && $* != *--control-plane[\ =]group* ]] || CONTROL_PLANE=group programs=pg_rewind packages=
   [ "$4" != switchover ] || programs='ssh sshd' packages=openssh-server
   for program in unshare ip nft openssl initdb redis-server $programs; do
     command -v "$program" >/dev/null || die "This benchmark needs $program on the PATH. On Debian 13, install:" \

@@ -41,8 +41,7 @@ final class IntegrationTestStatusIT {
     writeModule("common", "");
 
     Process process =
-        new ProcessBuilder(
-                "bash", "-c", SCRIPT, ROOT.resolve("scripts").toString())
+        new ProcessBuilder("bash", "-c", SCRIPT, ROOT.resolve("scripts").toString())
             .directory(checkout.toFile())
             .redirectErrorStream(true)
             .start();

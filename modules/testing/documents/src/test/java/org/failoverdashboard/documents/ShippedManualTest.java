@@ -17,8 +17,7 @@ class ShippedManualTest {
 
   @Test
   void hasNoDeadLinks(@TempDir Path release) throws Exception {
-    String script =
-        "set -e; REPO=$PWD; . scripts/package.sh; make_manual \"$0\"";
+    String script = "set -e; REPO=$PWD; . scripts/package.sh; make_manual \"$0\"";
     Process copy =
         new ProcessBuilder("bash", "-c", script, release.toString())
             .directory(DocumentsTest.ROOT.toFile())

@@ -22,8 +22,7 @@ final class SuitesTest {
   private static final List<String> CORE_AND_BENCH = List.of("core", "bench");
 
   private final List<String> suites =
-      matches("^(?:RELEASE_)?SUITES=\"([^\"]*)\"", read("scripts/suites.sh"))
-          .stream()
+      matches("^(?:RELEASE_)?SUITES=\"([^\"]*)\"", read("scripts/suites.sh")).stream()
           .flatMap(Pattern.compile("\\s+")::splitAsStream)
           .toList();
 

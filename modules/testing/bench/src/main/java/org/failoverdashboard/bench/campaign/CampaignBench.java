@@ -4,16 +4,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.regions.PacketDelay;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
+import picocli.CommandLine.Option;
 
 /**
  * Implements {@code ./failover bench campaign}. The clusters of all seeds share one installation.
@@ -31,17 +31,17 @@ public final class CampaignBench {
   private final Path logs;
   private final List<ClusterRounds.Result> results = new CopyOnWriteArrayList<>();
 
-  private CampaignBench(CliArguments options, CommandContext context) {
+  private CampaignBench(Options options, CommandContext context) {
     this.context = context;
-    String seeds = options.option("seed", "1");
-    instances = options.count("instances", 3);
-    firstRound = options.count("from-round", 1);
-    rounds = options.count("rounds", 10);
+    String seeds = options.seed;
+    instances = options.instances;
+    firstRound = options.fromRound;
+    rounds = options.rounds;
     if (!seeds.matches("\\d{1,6}(,\\d{1,6}){0,7}") || (instances != 1 && instances != 3)) {
       throw new LauncherException(USAGE);
     }
     shapes = Stream.of(seeds.split(",", -1)).map(Long::valueOf).distinct().map(Shape::of).toList();
-    String release = options.option("release", "");
+    String release = options.release;
     command =
         "./failover bench campaign --instances "
             + instances
@@ -55,12 +55,25 @@ public final class CampaignBench {
                     + context.time().now().toString().replaceAll("[-:]|\\..*", ""));
   }
 
+  static final class Options {
+    @Option(names = "--seed")
+    String seed = "1";
+
+    @Option(names = "--instances")
+    int instances = 3;
+
+    @Option(names = "--from-round")
+    int fromRound = 1;
+
+    @Option(names = "--rounds")
+    int rounds = 10;
+
+    @Option(names = "--release")
+    String release = "";
+  }
+
   public static void run(List<String> arguments, CommandContext context) {
-    new CampaignBench(
-            CliArguments.parse(
-                arguments, Set.of("seed", "rounds", "from-round", "instances", "release"), USAGE),
-            context)
-        .run();
+    new CampaignBench(BenchOptions.parse(new Options(), arguments), context).run();
   }
 
   private void run() {

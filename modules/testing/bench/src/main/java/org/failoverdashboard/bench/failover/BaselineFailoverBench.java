@@ -9,18 +9,20 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
+import org.failoverdashboard.client.OnOff;
 import org.failoverdashboard.lab.BaselineFailover;
 import org.failoverdashboard.lab.BaselineFailover.Moments;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.NameValuePairs;
 import org.failoverdashboard.launcher.ShutdownHook;
+import picocli.CommandLine.Option;
 
 /**
  * Measures a minimal failover for {@code ./failover bench floor}. It is the baseline for {@code
@@ -42,16 +44,29 @@ public final class BaselineFailoverBench {
 
   private BaselineFailoverBench() {}
 
+  static final class Options {
+    @Option(names = "--runs")
+    int runs = 20;
+
+    @Option(names = "--wal-segment-mb", converter = BenchOptions.WalSegmentMegabytes.class)
+    int walSegmentMb = LabSpec.WAL_SEGMENT_MEGABYTES;
+
+    @Option(names = "--set")
+    String set = "";
+
+    @Option(names = "--proxies")
+    OnOff proxies = OnOff.OFF;
+  }
+
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments options =
-        CliArguments.parse(arguments, Set.of("runs", "proxies", "set", "wal-segment-mb"));
-    int runCount = options.count("runs", 20);
+    Options options = BenchOptions.parse(new Options(), arguments);
+    int runCount = options.runs;
     Path benchDirectory = BenchSetup.directory(commandContext, "bench", "A benchmark");
     LabSpec spec =
         LabSpec.synchronous("bare", benchDirectory.resolve("bare"), FailoverBench.REGIONS)
-            .walSegmentsOf(options.walSegment(LabSpec.WAL_SEGMENT_MEGABYTES))
-            .with(options.settings("set"));
-    LabSpec effectiveSpec = options.isOn("proxies", false) ? spec : spec.withoutProxies();
+            .walSegmentsOf(options.walSegmentMb)
+            .with(NameValuePairs.parse("--set", options.set));
+    LabSpec effectiveSpec = options.proxies == OnOff.ON ? spec : spec.withoutProxies();
     LabCluster cluster = LabCluster.start(effectiveSpec, commandContext.time());
     ShutdownHook.register("end-bench", cluster::close);
     List<Moments> results = new ArrayList<>();

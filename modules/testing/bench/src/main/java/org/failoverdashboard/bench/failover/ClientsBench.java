@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.common.network.HostPort;
@@ -26,13 +26,13 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabPgBouncer;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.SqlClient;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.PoolerForm;
+import picocli.CommandLine.Option;
 
 /**
  * Measures switchovers as 50 pgbench clients see them through two PgBouncers, for {@code ./failover
@@ -74,10 +74,18 @@ public final class ClientsBench {
     cluster = dashboard.lab().clusters().getFirst();
   }
 
+  static final class Options {
+    @Option(names = "--runs")
+    int runs = 20;
+
+    @Option(names = "--settle")
+    Duration settle = Duration.ofSeconds(30);
+  }
+
   public static void run(List<String> arguments, CommandContext context) {
-    CliArguments options = CliArguments.parse(arguments, Set.of("runs", "settle"));
-    int runCount = options.count("runs", 20);
-    Duration settleTime = options.seconds("settle", 30);
+    Options options = BenchOptions.parse(new Options(), arguments);
+    int runCount = options.runs;
+    Duration settleTime = options.settle;
     if (!Files.exists(Path.of("/usr/sbin/pgbouncer"))
         || !Files.exists(Path.of("/usr/sbin/haproxy"))
         || !Files.exists(Path.of("/usr/bin/pgbench"))) {

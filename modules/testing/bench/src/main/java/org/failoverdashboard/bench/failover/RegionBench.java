@@ -10,9 +10,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.failover.RegionResult.Event;
@@ -24,11 +24,11 @@ import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
+import picocli.CommandLine.Option;
 
 /**
  * Measures evacuation, failback and loss of a region under write load, for {@code ./failover bench
@@ -63,10 +63,18 @@ public final class RegionBench {
     dashboard = BenchSetup.dashboard(commandContext, commandContext.repository(), benchDirectory);
   }
 
+  static final class Options {
+    @Option(names = "--clusters")
+    int clusters = 12;
+
+    @Option(names = "--settle")
+    Duration settle = Duration.ofSeconds(30);
+  }
+
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments options = CliArguments.parse(arguments, Set.of("clusters", "settle"));
-    int clusters = options.count("clusters", 12);
-    Duration settleTime = options.seconds("settle", 30);
+    Options options = BenchOptions.parse(new Options(), arguments);
+    int clusters = options.clusters;
+    Duration settleTime = options.settle;
     new RegionBench(clusters, commandContext).runBenchmark(settleTime);
   }
 

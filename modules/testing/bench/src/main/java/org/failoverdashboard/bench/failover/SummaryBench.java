@@ -6,9 +6,10 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
@@ -19,13 +20,14 @@ import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.writers.AcknowledgedCommit;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.launcher.NameValuePairs;
 import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
+import picocli.CommandLine.Option;
 
 /**
  * Implements {@code ./failover bench summary}: every scenario under both timing profiles, on
@@ -43,18 +45,32 @@ public final class SummaryBench {
     this.unmonitored = unmonitored;
   }
 
+  static final class Options {
+    @Option(names = "--runs")
+    int runs = 11;
+
+    @Option(names = "--settle")
+    Duration settle = Duration.ofSeconds(20);
+
+    @Option(names = "--set")
+    String set = "";
+
+    @Option(names = "--checkout")
+    Optional<String> checkout = Optional.empty();
+
+    @Option(names = "--scenario")
+    String scenario = "kill,switchover,hang,partition";
+  }
+
   public static void run(List<String> arguments, CommandContext context) {
-    CliArguments options =
-        CliArguments.parse(arguments, Set.of("runs", "scenario", "set", "settle", "checkout"));
-    int runCount = options.count("runs", 11);
-    Duration settleTime = options.seconds("settle", 20);
-    Map<String, String> settings = options.settings("set");
+    Options options = BenchOptions.parse(new Options(), arguments);
+    int runCount = options.runs;
+    Duration settleTime = options.settle;
+    Map<String, String> settings = NameValuePairs.parse("--set", options.set);
     Path checkout =
-        LauncherProcess.checkout(options.option("checkout", context.repository().toString()));
+        LauncherProcess.checkout(options.checkout.orElse(context.repository().toString()));
     List<FailoverScenario> scenarios =
-        Stream.of(options.option("scenario", "kill,switchover,hang,partition").split(","))
-            .map(FailoverScenario::parse)
-            .toList();
+        Stream.of(options.scenario.split(",")).map(FailoverScenario::parse).toList();
 
     SummaryBench bench =
         context

@@ -6,10 +6,11 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import javax.sql.DataSource;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.crashes.CrashTrialResult;
@@ -20,18 +21,19 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.ShutdownHook;
 import org.flywaydb.core.Flyway;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
 /**
  * Measures history write throughput and query latency for {@code ./failover bench history}. It uses
  * a dedicated PostgreSQL server with durable commits and one writer each for events and samples.
  */
-public record HistoryBench(CliArguments options, Path directory, CommandContext commandContext) {
+public record HistoryBench(
+    HistoryBench.Options options, Path directory, CommandContext commandContext) {
   private static final long REQUIRED_DISK_MB = 4_000;
 
   /** With indexes, and what a checkpoint leaves of the WAL; more than was ever measured. */
@@ -40,20 +42,40 @@ public record HistoryBench(CliArguments options, Path directory, CommandContext 
   private static final int BYTES_PER_SAMPLE = 150;
   private static final long MEGABYTE = 1_000_000;
 
+  static final class Options {
+    @Option(names = "--seconds")
+    Duration seconds = Duration.ofSeconds(60);
+
+    @Option(names = "--nodes")
+    int nodes = 10_000;
+
+    @Option(names = "--events")
+    int events = 1;
+
+    @Option(names = "--samples")
+    int samples = 1;
+
+    @Option(names = "--days")
+    int days = 90;
+
+    @Option(names = "--audit")
+    int audit;
+
+    @Option(names = "--kills")
+    int kills;
+
+    @Option(names = "--seed")
+    int seed = 1;
+  }
+
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments options =
-        CliArguments.parse(
-            arguments,
-            Set.of("seconds", "days", "nodes", "events", "samples", "kills", "seed", "audit"),
-            "Usage: ./failover bench history [--seconds N] [--days N] [--nodes N]"
-                + " [--events N] [--samples N], or ./failover bench history --audit EVENTS, or"
-                + " ./failover bench history --kills N [--seed N].");
+    Options options = BenchOptions.parse(new Options(), arguments);
     Path directory = BenchSetup.directory(commandContext, "bench-history", "The history benchmark");
     DiskSpace.require(directory, REQUIRED_DISK_MB, "The history benchmark");
     HistoryBench bench = new HistoryBench(options, directory, commandContext);
-    if (options.options().containsKey("kills")) {
+    if (options.kills > 0) {
       bench.runCrashTrial();
-    } else if (options.options().containsKey("audit")) {
+    } else if (options.audit > 0) {
       bench.runAuditTrial();
     } else {
       bench.runHistoryTrial();
@@ -62,14 +84,10 @@ public record HistoryBench(CliArguments options, Path directory, CommandContext 
 
   private void runHistoryTrial() {
     HistoryTrial.Size size =
-        new HistoryTrial.Size(
-            options.seconds("seconds", 60),
-            options.count("nodes", 10_000),
-            options.count("events", 1),
-            options.count("samples", 1));
+        new HistoryTrial.Size(options.seconds, options.nodes, options.events, options.samples);
     long bytes = (long) size.events() * BYTES_PER_EVENT + (long) size.samples() * BYTES_PER_SAMPLE;
     DiskSpace.require(directory, REQUIRED_DISK_MB + bytes / MEGABYTE, "The history benchmark");
-    int days = options.count("days", 90);
+    int days = options.days;
     HistoryResult result =
         withDatabase(
             controlDatabase -> new HistoryTrial(controlDatabase, size, commandContext).run(days));
@@ -84,7 +102,7 @@ public record HistoryBench(CliArguments options, Path directory, CommandContext 
   }
 
   private void runAuditTrial() {
-    int eventCount = options.count("audit", 1_000_000);
+    int eventCount = options.audit;
     DiskSpace.require(
         directory,
         REQUIRED_DISK_MB + (long) eventCount * BYTES_PER_EVENT / MEGABYTE,
@@ -97,8 +115,8 @@ public record HistoryBench(CliArguments options, Path directory, CommandContext 
   }
 
   private void runCrashTrial() {
-    int killCount = options.count("kills", 50);
-    int seed = options.count("seed", 1);
+    int killCount = options.kills;
+    int seed = options.seed;
     CrashTrialResult result =
         commandContext
             .console()

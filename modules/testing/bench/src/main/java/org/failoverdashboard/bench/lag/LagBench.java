@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.embedded.ProcessUser;
@@ -22,10 +22,10 @@ import org.failoverdashboard.lab.Pgbench;
 import org.failoverdashboard.lab.ReplayThrottle;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.ShutdownHook;
+import picocli.CommandLine.Option;
 
 /**
  * Compares catch-up forecasts with the real time, for {@code ./failover bench lag}. It first checks
@@ -95,12 +95,22 @@ public final class LagBench {
     primary = cluster.nodes().getFirst();
   }
 
+  static final class Options {
+    @Option(names = "--runs")
+    int runs = 3;
+
+    @Option(names = "--seconds")
+    int seconds = 90;
+
+    @Option(names = "--replay-percent")
+    int replayPercent = 8;
+  }
+
   public static void run(List<String> arguments, CommandContext context) {
-    CliArguments options =
-        CliArguments.parse(arguments, Set.of("runs", "seconds", "replay-percent"));
-    int runCount = options.count("runs", 3);
-    int durationSeconds = options.count("seconds", 90);
-    double replayShare = options.count("replay-percent", 8) / 100.0;
+    Options options = BenchOptions.parse(new Options(), arguments);
+    int runCount = options.runs;
+    int durationSeconds = options.seconds;
+    double replayShare = options.replayPercent / 100.0;
     context.console().print("Starting Failover Dashboard and three servers");
     LagBench bench = new LagBench(context);
     Pgbench.initialize(bench.primary);

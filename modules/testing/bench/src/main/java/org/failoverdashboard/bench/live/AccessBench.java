@@ -4,16 +4,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.Histogram;
 import org.failoverdashboard.bench.browsers.BrowserSession;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.embedded.DashboardServerSettings;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.ShutdownHook;
+import picocli.CommandLine.Option;
 
 /**
  * Measures how slow clients (Slowloris) affect other requests, for {@code ./failover bench access}.
@@ -42,16 +42,18 @@ public final class AccessBench {
     this.commandContext = commandContext;
   }
 
+  static final class Options {
+    @Option(names = "--connections")
+    int connections = 1_000;
+
+    @Option(names = "--seconds")
+    Duration seconds = Duration.ofSeconds(30);
+  }
+
   /** Runs what the command line asks for. */
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments options =
-        CliArguments.parse(
-            arguments,
-            Set.of("connections", "seconds"),
-            "Usage: ./failover bench access [--connections N] [--seconds N].");
-    new AccessBench(
-            options.count("connections", 1_000), options.seconds("seconds", 30), commandContext)
-        .runBenchmark();
+    Options options = BenchOptions.parse(new Options(), arguments);
+    new AccessBench(options.connections, options.seconds, commandContext).runBenchmark();
   }
 
   private void runBenchmark() {

@@ -10,16 +10,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.servers.ServerKind;
 import org.failoverdashboard.lab.DashboardClient;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.ShutdownHook;
+import picocli.CommandLine.Option;
 
 /**
  * Measures metric scrapes and notifications when a large fleet fails at once, for {@code ./failover
@@ -41,14 +41,18 @@ public final class AlertsBench {
    */
   private record Message(long atNanos, int alerts) {}
 
+  static final class Options {
+    @Option(names = "--clusters")
+    int clusters = 1_000;
+
+    @Option(names = "--seconds")
+    Duration seconds = Duration.ofSeconds(60);
+  }
+
   /** Runs what the command line asks for. */
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments options =
-        CliArguments.parse(
-            arguments,
-            Set.of("clusters", "seconds"),
-            "Usage: ./failover bench alerts [--clusters N] [--seconds N].");
-    int clusters = options.count("clusters", 1_000);
+    Options options = BenchOptions.parse(new Options(), arguments);
+    int clusters = options.clusters;
     Path directory = BenchSetup.directory(commandContext, "bench-alerts", "The alerts benchmark");
     CliConsole console = commandContext.console();
     Measurements measurements = new Measurements();
@@ -61,7 +65,7 @@ public final class AlertsBench {
       ShutdownHook.register("end-alerts", environment::close);
       console.step("Warming up", () -> commandContext.pause(SETTLE_TIME));
       console.step("Reading the metrics", () -> measureScrapes(environment, measurements));
-      Duration length = options.seconds("seconds", 60);
+      Duration length = options.seconds;
       console.step(
           "Stopping every server", () -> measureOutageAlerts(environment, length, measurements));
     }

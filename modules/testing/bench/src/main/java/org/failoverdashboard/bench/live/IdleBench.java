@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.BenchSetup;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
+import picocli.CommandLine.Option;
 
 /**
  * {@code ./failover bench idle}: measures the CPU usage of the demo's instance while no browser is
@@ -20,18 +20,25 @@ public final class IdleBench {
 
   private IdleBench() {}
 
+  static final class Options {
+    @Option(names = "--settle")
+    Duration settle = Duration.ofSeconds(120);
+
+    @Option(names = "--seconds")
+    Duration seconds = Duration.ofSeconds(60);
+
+    @Option(names = "--baseline")
+    String baseline = "";
+  }
+
   /** Runs the benchmark with the given command-line arguments. */
   public static void run(List<String> arguments, CommandContext context) {
-    CliArguments options =
-        CliArguments.parse(
-            arguments,
-            Set.of("baseline", "settle", "seconds"),
-            "Usage: ./failover bench idle [--baseline DIR] [--settle SECONDS] [--seconds N].");
-    Duration settleTime = options.seconds("settle", 120);
-    Duration runDuration = options.seconds("seconds", 60);
+    Options options = BenchOptions.parse(new Options(), arguments);
+    Duration settleTime = options.settle;
+    Duration runDuration = options.seconds;
     List<Path> checkouts = new ArrayList<>(List.of(context.repository()));
-    if (options.options().containsKey("baseline")) {
-      checkouts.add(LauncherProcess.checkout(options.option("baseline", "")));
+    if (!options.baseline.isEmpty()) {
+      checkouts.add(LauncherProcess.checkout(options.baseline));
     }
     Path benchDirectory = BenchSetup.directory(context, "bench-idle", "The idle benchmark");
     CliConsole console = context.console();

@@ -5,23 +5,21 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.servers.ServerKind;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.ShutdownHook;
+import picocli.CommandLine.Option;
 
 /** {@code ./failover bench live}: measures the way from a probe to a browser. */
 public final class LiveBench {
-  private static final String OPTION_NAMES =
-      "part servers regions sessions many seconds settle runs warm-up checkout";
-
   /** For the two instances on one machine; each watches every node over connections of its own. */
   private static final int TWO_INSTANCE_NODES = 100;
 
@@ -60,22 +58,54 @@ public final class LiveBench {
     this.commandContext = commandContext;
   }
 
+  static final class Options {
+    @Option(names = "--part")
+    String part = Part.allLabels();
+
+    @Option(names = "--servers")
+    String servers = ServerKind.STAND_IN.word();
+
+    @Option(names = "--regions")
+    int regions = 1_000;
+
+    @Option(names = "--sessions")
+    int sessions = 1_000;
+
+    @Option(names = "--many")
+    int many = 10_000;
+
+    @Option(names = "--seconds")
+    Duration seconds = Duration.ofSeconds(20);
+
+    @Option(names = "--settle")
+    Duration settle = Duration.ofSeconds(30);
+
+    @Option(names = "--runs")
+    int runs = 1;
+
+    @Option(names = "--warm-up")
+    Duration warmUp = Duration.ofSeconds(150);
+
+    @Option(names = "--checkout")
+    Optional<String> checkout = Optional.empty();
+  }
+
   /** Runs what the command line asks for. */
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments options = CliArguments.parse(arguments, Set.of(OPTION_NAMES.split(" ", -1)));
+    Options options = BenchOptions.parse(new Options(), arguments);
     Settings settings =
         new Settings(
-            Part.parseList(options.option("part", Part.allLabels())),
-            ServerKind.of(options.option("servers", ServerKind.STAND_IN.word())),
-            options.count("regions", 1_000),
-            options.count("sessions", 1_000),
-            options.count("many", 10_000),
-            options.seconds("seconds", 20),
-            options.seconds("settle", 30),
-            options.count("runs", 1),
-            options.seconds("warm-up", 150),
+            Part.parseList(options.part),
+            ServerKind.of(options.servers),
+            options.regions,
+            options.sessions,
+            options.many,
+            options.seconds,
+            options.settle,
+            options.runs,
+            options.warmUp,
             LauncherProcess.checkout(
-                options.option("checkout", commandContext.repository().toString())));
+                options.checkout.orElse(commandContext.repository().toString())));
     new LiveBench(settings, commandContext).runBenchmark();
   }
 

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.embedded.ControlDatabaseHandle;
 import org.failoverdashboard.embedded.PortAllocator;
@@ -18,12 +18,12 @@ import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.ShutdownHook;
 import org.failoverdashboard.launcher.StateDirectory;
+import picocli.CommandLine.Option;
 
 /**
  * Measures startup time and resource usage with ten three-node clusters, for {@code ./failover
@@ -72,14 +72,21 @@ public final class StartBench {
     this.directory = StateDirectory.of(commandContext.repository(), "bench-start");
   }
 
+  static final class Options {
+    @Option(names = "--release")
+    String release = "";
+
+    @Option(names = "--settle")
+    Duration settle = Duration.ofSeconds(120);
+
+    @Option(names = "--seconds")
+    Duration seconds = Duration.ofSeconds(60);
+  }
+
   /** Runs what the command line asks for. */
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments options =
-        CliArguments.parse(
-            arguments,
-            Set.of("release", "settle", "seconds"),
-            "Usage: ./failover bench start [--release DIR] [--settle SECONDS] [--seconds N].");
-    String releasePath = options.option("release", "");
+    Options options = BenchOptions.parse(new Options(), arguments);
+    String releasePath = options.release;
     Path executable =
         releasePath.isEmpty()
             ? commandContext.repository().resolve("failover")
@@ -89,8 +96,7 @@ public final class StartBench {
           "There is no %s: --release names the directory of an unpacked archive."
               .formatted(executable));
     }
-    new StartBench(executable, commandContext)
-        .runBenchmark(options.seconds("settle", 120), options.seconds("seconds", 60));
+    new StartBench(executable, commandContext).runBenchmark(options.settle, options.seconds);
   }
 
   private void runBenchmark(Duration settleTime, Duration length) {

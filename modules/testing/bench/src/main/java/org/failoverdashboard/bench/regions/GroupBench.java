@@ -18,10 +18,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.group.domain.Epoch;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
+import picocli.CommandLine.Option;
 
 /**
  * Implements {@code ./failover bench group}: faults on three distant members while each one writes,
@@ -61,22 +62,31 @@ public final class GroupBench {
     this.driver = new ElectionDriver(context, deployment, PacketDelay.start(List.of(90, 140, 65)));
   }
 
+  static final class Options {
+    @Option(names = "--step")
+    String step = "";
+
+    @Option(names = "--seed")
+    int seed = 1;
+
+    @Option(names = "--rounds")
+    int rounds = 50;
+  }
+
   public static void run(List<String> arguments, CommandContext context) {
-    CliArguments options = CliArguments.parse(arguments, Set.of("rounds", "seed", "step"), USAGE);
-    boolean mixed = !options.options().containsKey("step");
+    Options options = BenchOptions.parse(new Options(), arguments);
+    boolean mixed = options.step.isEmpty();
     List<ElectionStep> steps =
         mixed
             ? List.of(ElectionStep.values())
-            : Stream.of(options.option("step", "").split(",", -1))
-                .map(GroupBench::parseStep)
-                .toList();
-    GroupBench bench = new GroupBench(context, options.count("seed", 1));
+            : Stream.of(options.step.split(",", -1)).map(GroupBench::parseStep).toList();
+    GroupBench bench = new GroupBench(context, options.seed);
     bench.deployment.run("delay", 1);
     bench.group.create();
     try {
       int commits = bench.verify();
       int aimed = 0;
-      for (int round = 1; round <= options.count("rounds", 50); round++) {
+      for (int round = 1; round <= options.rounds; round++) {
         String result =
             mixed && round % 3 == 0 ? bench.runRandomRound() : bench.runAimedRound(steps, aimed++);
         context.console().print(round + ": " + result);

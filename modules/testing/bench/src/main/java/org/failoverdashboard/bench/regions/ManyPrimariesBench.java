@@ -10,9 +10,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.live.LauncherProcess;
 import org.failoverdashboard.bench.live.LoadTestEnvironment;
@@ -22,7 +22,6 @@ import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.UuidV7;
 import org.failoverdashboard.lab.DashboardClient;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.ShutdownHook;
@@ -33,6 +32,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
+import picocli.CommandLine.Option;
 
 /**
  * Implements {@code ./failover bench many-primaries}: each round isolates a region with more
@@ -93,19 +93,31 @@ public final class ManyPrimariesBench {
     ShutdownHook.register("end-bench", controlPlane::close);
   }
 
+  static final class Options {
+    @Option(names = "--primaries")
+    String primaries = "1,30,300";
+
+    @Option(names = "--checkout")
+    Optional<String> checkout = Optional.empty();
+
+    @Option(names = "--probe-ms")
+    int probeMs = 1_000;
+
+    @Option(names = "--settle")
+    Optional<Duration> settle = Optional.empty();
+  }
+
   public static void run(List<String> arguments, CommandContext context) {
-    CliArguments options =
-        CliArguments.parse(arguments, Set.of("primaries", "settle", "checkout", "probe-ms"));
-    String primaries = options.option("primaries", "1,30,300");
+    Options options = BenchOptions.parse(new Options(), arguments);
+    String primaries = options.primaries;
     if (!primaries.matches("[1-9]\\d{0,2}(,[1-9]\\d{0,2}){0,4}")) {
       throw new LauncherException(
           "--primaries takes up to five numbers from 1 to 999, such as 1,30,300.");
     }
     List<Integer> sizes = Stream.of(primaries.split(",", -1)).map(Integer::valueOf).toList();
-    Optional<Path> checkout =
-        Optional.ofNullable(options.options().get("checkout")).map(LauncherProcess::checkout);
-    int probeMillis = options.count("probe-ms", 1_000);
-    Duration settleTime = options.seconds("settle", checkout.isPresent() ? 60 : 25);
+    Optional<Path> checkout = options.checkout.map(LauncherProcess::checkout);
+    int probeMillis = options.probeMs;
+    Duration settleTime = options.settle.orElse(Duration.ofSeconds(checkout.isPresent() ? 60 : 25));
     ManyPrimariesBench bench = new ManyPrimariesBench(sizes, context);
     List<Round> rounds;
     try {

@@ -7,15 +7,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.lab.DashboardClient;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
+import picocli.CommandLine.Option;
 
 /**
  * Implements {@code ./failover bench switchover}: an instance in region 1 moves a synchronous
@@ -41,15 +41,23 @@ public record SwitchoverBench(
    */
   record Run(double gap, double predicted, double reported, double total) {}
 
+  static final class Options {
+    @Option(names = "--scenario")
+    String scenario = String.join(",", SCENARIOS);
+
+    @Option(names = "--round-trips")
+    String roundTrips = "90,140,65";
+
+    @Option(names = "--runs")
+    int runs = 5;
+  }
+
   public static void run(List<String> arguments, CommandContext context) {
-    CliArguments options = CliArguments.parse(arguments, Set.of("scenario", "runs", "round-trips"));
-    List<String> scenarios =
-        List.of(options.option("scenario", String.join(",", SCENARIOS)).split(",", -1));
-    String runs = options.option("runs", "5");
-    String roundTrips = options.option("round-trips", "90,140,65");
-    if (!options.words().isEmpty()
-        || !SCENARIOS.containsAll(scenarios)
-        || !runs.matches("[1-9]\\d?")
+    Options options = BenchOptions.parse(new Options(), arguments);
+    List<String> scenarios = List.of(options.scenario.split(",", -1));
+    String roundTrips = options.roundTrips;
+    if (!SCENARIOS.containsAll(scenarios)
+        || options.runs > 99
         || !roundTrips.matches("\\d{1,3}(,\\d{1,3}){2}")) {
       throw new LauncherException(
           "Usage: ./failover bench switchover [--scenario rewind,clean-stop,archiving] [--runs 5] [--round-trips 90,140,65]");
@@ -64,7 +72,7 @@ public record SwitchoverBench(
     context.console().print("Measuring the floor. Logs are in target/bench/three-regions.");
     List<Double> floors =
         Stream.generate(new BareSwitchover(deployment, context, delays)::measure)
-            .limit(Integer.parseInt(runs))
+            .limit(options.runs)
             .toList();
     deployment.startSingleInstance(2);
     try (ClusterClients clients = new ClusterClients(2, context)) {

@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.ResultFile;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.TimingProfile;
+import picocli.CommandLine.Option;
 
 /**
  * Implements {@code ./failover bench three-regions}: each region of the reference deployment fails
@@ -99,20 +99,30 @@ public final class ThreeRegionsBench {
     this.clusters = REGIONS.stream().map(number -> new ClusterClients(number, context)).toList();
   }
 
+  static final class Options {
+    @Option(names = "--scenario")
+    String scenario = String.join(",", SCENARIOS);
+
+    @Option(names = "--profile")
+    String profile = "balanced";
+
+    /** About Frankfurt, Virginia and Oregon. */
+    @Option(names = "--round-trips")
+    String roundTrips = "90,140,65";
+
+    @Option(names = "--control-plane")
+    String controlPlane = "patroni";
+  }
+
   public static void run(List<String> arguments, CommandContext context) {
-    CliArguments options =
-        CliArguments.parse(
-            arguments, Set.of("scenario", "profile", "round-trips", "control-plane"));
-    List<String> scenarios =
-        List.of(options.option("scenario", String.join(",", SCENARIOS)).split(",", -1));
-    String profile = options.option("profile", "balanced");
-    // About Frankfurt, Virginia and Oregon.
-    String roundTrips = options.option("round-trips", "90,140,65");
+    Options options = BenchOptions.parse(new Options(), arguments);
+    List<String> scenarios = List.of(options.scenario.split(",", -1));
+    String profile = options.profile;
+    String roundTrips = options.roundTrips;
     TimingProfile timing = TimingProfile.of(profile);
-    if (!options.words().isEmpty()
-        || !SCENARIOS.containsAll(scenarios)
+    if (!SCENARIOS.containsAll(scenarios)
         || !roundTrips.matches("\\d{1,3}(,\\d{1,3}){2}")
-        || !options.option("control-plane", "patroni").matches("group|patroni")
+        || !options.controlPlane.matches("group|patroni")
         || timing == null) {
       throw new LauncherException(
           "Usage: ./failover bench three-regions [--scenario crash,down,isolate,restart,stop,control,leader]"

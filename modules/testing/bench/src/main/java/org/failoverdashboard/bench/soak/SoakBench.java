@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
+import org.failoverdashboard.bench.BenchOptions;
 import org.failoverdashboard.bench.BenchSetup;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.embedded.ChildProcess;
@@ -19,10 +19,10 @@ import org.failoverdashboard.lab.LabDashboard;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.RegionLatency;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.failoverdashboard.launcher.CliArguments;
 import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
+import picocli.CommandLine.Option;
 
 /**
  * Checks that CPU saturation, network jitter and process pauses cause no false failover, for {@code
@@ -44,16 +44,32 @@ public final class SoakBench {
     this.commandContext = commandContext;
   }
 
+  static final class Options {
+    @Option(names = "--minutes")
+    int minutes = 60;
+
+    @Option(names = "--jitter-ms")
+    int jitterMs = 500;
+
+    @Option(names = "--pause-ms")
+    int pauseMs = 1_000;
+
+    @Option(names = "--busy")
+    int busy = Runtime.getRuntime().availableProcessors();
+
+    @Option(names = "--seed")
+    int seed = 1;
+  }
+
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments options =
-        CliArguments.parse(arguments, Set.of("minutes", "jitter-ms", "pause-ms", "busy", "seed"));
+    Options options = BenchOptions.parse(new Options(), arguments);
     new SoakBench(
             new Settings(
-                Duration.ofMinutes(options.count("minutes", 60)),
-                Duration.ofMillis(options.count("jitter-ms", 500)),
-                Duration.ofMillis(options.count("pause-ms", 1_000)),
-                options.count("busy", Runtime.getRuntime().availableProcessors()),
-                options.count("seed", 1)),
+                Duration.ofMinutes(options.minutes),
+                Duration.ofMillis(options.jitterMs),
+                Duration.ofMillis(options.pauseMs),
+                options.busy,
+                options.seed),
             commandContext)
         .runSoakTest();
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Map;
 import org.failoverdashboard.launcher.LauncherException;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,13 @@ final class FailoverSettingsTest {
     assertThatThrownBy(() -> settings("--scenario", "partition", "--proxies", "off"))
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining("--proxies");
+  }
+
+  @Test
+  void parsesServerSettings() {
+    assertThat(settings().server()).isEmpty();
+    assertThat(settings("--set", "a=1, b=x=y").server()).isEqualTo(Map.of("a", "1", "b", "x=y"));
+    assertThatThrownBy(() -> settings("--set", "a=1,b")).hasMessageContaining("NAME=VALUE");
   }
 
   private static FailoverSettings settings(String... arguments) {
