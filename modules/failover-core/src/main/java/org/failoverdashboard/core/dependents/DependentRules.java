@@ -124,12 +124,15 @@ public final class DependentRules {
   }
 
   private static boolean replaces(TrackedDependent successor, TrackedDependent lost) {
+    Instant start = successor.firstSeenAt();
+    boolean startedAsPeers =
+        !start.isAfter(lost.firstSeenAt().plus(REPLACEMENT_WINDOW))
+            && !start.isAfter(lost.last().at().plus(lost.last().timeout()));
+    // While no instance runs, a loss is not detected and a successor cannot poll.
     return isLoadBalancer(successor, DependentStatus.ACTIVE)
-        && successor.firstSeenAt().isAfter(lost.firstSeenAt().plus(REPLACEMENT_WINDOW))
-        && Duration.between(lost.last().at(), successor.firstSeenAt())
-                .abs()
-                .compareTo(REPLACEMENT_WINDOW)
-            <= 0;
+        && !startedAsPeers
+        && !start.isBefore(lost.last().at().minus(REPLACEMENT_WINDOW))
+        && !start.isAfter(lost.since().plus(REPLACEMENT_WINDOW));
   }
 
   private static boolean isLoadBalancer(TrackedDependent entry, DependentStatus status) {

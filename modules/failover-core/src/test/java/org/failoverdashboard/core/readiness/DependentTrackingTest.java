@@ -183,6 +183,27 @@ class DependentTrackingTest {
         .containsExactly(DependentStatus.LOST, DependentStatus.ACTIVE);
   }
 
+  /** As when all containers are stopped, and get new addresses at their next start. */
+  @ParameterizedTest
+  @CsvSource({"40", "86400"})
+  void loadBalancerThatReturnsWithANewAddressAfterARestartIsNotLost(long secondsStopped) {
+    pollAfter(0, HAPROXY);
+    Dependent successor = Dependent.loadBalancer("10.0.3.3");
+    pollAfter(secondsStopped, successor);
+
+    assertThat(pollAfter(1, successor)).containsExactly(DependentStatus.ACTIVE);
+  }
+
+  @Test
+  void laterLoadBalancerDoesNotHideALoss() {
+    pollAfter(0, HAPROXY);
+    pollAfter(40);
+    Dependent other = Dependent.loadBalancer("10.0.3.3");
+    pollAfter(600, other);
+
+    assertThat(pollAfter(1, other)).containsExactly(DependentStatus.LOST, DependentStatus.ACTIVE);
+  }
+
   @Test
   void limitKeepsAnIdleJobAndOtherKinds() {
     pollAfter(0, HAPROXY);
