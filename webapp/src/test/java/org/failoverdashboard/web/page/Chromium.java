@@ -74,12 +74,18 @@ public final class Chromium implements AutoCloseable {
   }
 
   private static Path executable() {
+    return findOnPath(
+        EXECUTABLE_NAMES.stream()
+            .filter(name -> !name.equals(HEADLESS_SHELL) || !Boolean.getBoolean("browser.full"))
+            .toList());
+  }
+
+  static Path findOnPath(List<String> names) {
     List<String> directories = List.of(System.getenv("PATH").split(":", -1));
-    return EXECUTABLE_NAMES.stream()
-        .filter(name -> !name.equals(HEADLESS_SHELL) || !Boolean.getBoolean("browser.full"))
+    return names.stream()
         .flatMap(name -> directories.stream().map(directory -> Path.of(directory, name)))
         .filter(Files::isExecutable)
         .findFirst()
-        .orElseThrow(() -> new IllegalStateException("Install Chromium: apt-get install chromium"));
+        .orElseThrow(() -> new IllegalStateException("Install one of these browsers: " + names));
   }
 }

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.assertj.core.api.Assertions;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.system.RunningSystem;
@@ -46,9 +47,20 @@ final class DashboardBrowser implements AutoCloseable {
   }
 
   DashboardBrowser(DashboardServer dashboardServer, BrowserProfile browserProfile) {
+    this(
+        dashboardServer,
+        browserProfile,
+        chromium -> chromium.newPage(dashboardServer.uri().toString(), browserProfile));
+  }
+
+  /** Drives the page that the function returns, which may belong to another browser. */
+  DashboardBrowser(
+      DashboardServer dashboardServer,
+      BrowserProfile browserProfile,
+      Function<Chromium, Page> newPage) {
     this.dashboardServer = dashboardServer;
     this.browserProfile = browserProfile;
-    page = chromium.newPage(dashboardServer.uri().toString(), browserProfile);
+    page = newPage.apply(chromium);
     page.onPageError(errors::add);
     page.onConsoleMessage(message -> {
       if (message.type().equals("error") && message.text().contains("Content Security")) {

@@ -20,7 +20,7 @@ final class EveryPageIT {
 
   private static final double MAX_DESKTOP_BAR_HEIGHT = 56;
 
-  private static final Map<String, String> LIVE_PAGES = new LinkedHashMap<>();
+  static final Map<String, String> LIVE_PAGES = new LinkedHashMap<>();
   private static final Map<String, String> PAGES = new LinkedHashMap<>();
 
   static {
