@@ -84,11 +84,12 @@ public final class BaselineFailoverBench {
       FailoverScenario scenario, LabCluster cluster, CommandContext commandContext) {
     BaselineFailover baseline = new BaselineFailover(cluster, commandContext.time());
     LabNode formerPrimary = cluster.primary().orElseThrow();
+    scenario.prepare(cluster, commandContext.console());
     try {
       Moments moments =
-          scenario == FailoverScenario.KILL
-              ? baseline.failOver(formerPrimary)
-              : baseline.switchOver(formerPrimary);
+          scenario == FailoverScenario.SWITCHOVER
+              ? baseline.switchOver(formerPrimary)
+              : baseline.failOver(formerPrimary);
       commandContext.pause(REJOIN_DELAY);
       formerPrimary.server().killHost();
       cluster.rejoin(formerPrimary.name(), cluster.primary().orElseThrow().name());

@@ -5,8 +5,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.DashboardClient.Answer;
+import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
+import org.failoverdashboard.launcher.CliConsole;
 import org.failoverdashboard.launcher.LauncherException;
 
 /** The failure scenarios of the failover benchmark. */
@@ -16,6 +18,19 @@ enum FailoverScenario {
     @Override
     void strike(Target target) {
       target.primary().server().killHost();
+    }
+  },
+
+  /** Like {@link #KILL}, but the standbys have not yet replayed a busy period. */
+  BACKLOG {
+    @Override
+    void prepare(LabCluster cluster, CliConsole console) {
+      ReplayBacklog.create(cluster, console);
+    }
+
+    @Override
+    void strike(Target target) {
+      KILL.strike(target);
     }
   },
 
@@ -69,6 +84,9 @@ enum FailoverScenario {
    * @param cluster its name
    */
   record Target(String cluster, LabNode primary, DashboardClient client) {}
+
+  /** Runs directly before the fault, and does not count as outage. */
+  void prepare(LabCluster cluster, CliConsole console) {}
 
   abstract void strike(Target target);
 

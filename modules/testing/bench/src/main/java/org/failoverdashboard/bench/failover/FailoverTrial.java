@@ -66,6 +66,7 @@ final class FailoverTrial {
     previouslyLostIds.addAll(lostRowsOn(primary));
     FailoverScenario.Target target =
         new FailoverScenario.Target(cluster.name(), primary, dashboard.client());
+    scenario.prepare(cluster, commandContext.console());
     long faultNanos = time.nanoTime();
     Instant faultAt = time.now();
     scenario.strike(target);

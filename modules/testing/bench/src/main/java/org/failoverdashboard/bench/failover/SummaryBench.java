@@ -107,7 +107,7 @@ public final class SummaryBench {
   /** A timeout dominates a hang or partition, so these have no floor and need fewer runs. */
   private List<Row> measureScenario(FailoverScenario scenario, int runs) {
     boolean hasBaseline =
-        scenario == FailoverScenario.KILL || scenario == FailoverScenario.SWITCHOVER;
+        scenario != FailoverScenario.HANG && scenario != FailoverScenario.PARTITION;
     int roundCount = hasBaseline ? runs : Math.ceilDiv(runs, 3);
     List<Double> baselineMs = new ArrayList<>();
     Map<TimingProfile, List<Run>> runsByProfile = new EnumMap<>(TimingProfile.class);
