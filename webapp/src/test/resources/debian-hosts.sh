@@ -1,10 +1,15 @@
 #!/usr/bin/env bash
-# debian-hosts.sh DIRECTORY: creates four hosts with sshd and a standard Debian PostgreSQL cluster. 10.77.0.1 is the
+# debian-hosts.sh DIRECTORY [VERSION PROGRAMS]: creates four hosts with sshd and a standard Debian PostgreSQL cluster. 10.77.0.1 is the
 # primary, .2 and .3 are standbys, and .4 is empty. The user dba has sudo, and logs in with DIRECTORY/ssh_config.
 # Run it as root and as PID 1 of new namespaces, so that everything stops with it. DIRECTORY/N.pid
 # holds the first process of host N. Prints "ready" when done.
 set -euo pipefail
 directory=$1
+if [ $# -gt 1 ]; then # PROGRAMS stands in for Debian's packages of that version
+  mount --bind --mkdir "$3" "$directory/programs"
+  mount -t tmpfs -o mode=755 programs /usr/lib/postgresql
+  mount --bind --mkdir "$directory/programs" "/usr/lib/postgresql/$2"
+fi
 # The newest version with a server installed. Other versions may have only clients.
 version=$(printf '%s\n' /usr/lib/postgresql/*/bin/postgres | cut -d / -f 5 | sort -n | tail -n 1)
 conf=/etc/postgresql/$version/main
@@ -42,7 +47,7 @@ host() {
     rm -f /etc/ssh/ssh_host_*; ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
     sed 's/^/10.77.0.$n /' /etc/ssh/ssh_host_ed25519_key.pub >>$directory/known_hosts
     mkdir /run/sshd; /usr/sbin/sshd
-    pg_createcluster $version main
+    pg_createcluster -o unix_socket_directories=/run/postgresql $version main
     [ $n != 4 ] || exec pg_ctlcluster $version main start
     echo \"listen_addresses = '*'\" >>$conf/postgresql.conf
     echo 'hostssl replication copier 10.77.0.0/24 scram-sha-256' >>$conf/pg_hba.conf
@@ -68,7 +73,7 @@ host 2 & second=$!
 host 3 & third=$!
 host 4
 wait $first; wait $second; wait $third
-on 1 "pg_ctlcluster $version main start; runuser -u postgres -- psql -Xqc \"CREATE ROLE copier LOGIN REPLICATION PASSWORD 'copied'\""
+on 1 "pg_ctlcluster $version main start; runuser -u postgres -- psql -Xqc \"SET password_encryption = 'scram-sha-256'; CREATE ROLE copier LOGIN REPLICATION PASSWORD 'copied'\""
 # Copy sequentially: the checkpoint of one base backup can remove WAL that another still needs.
 # Use reverse order, to check that node names follow addresses and not connection order.
 standby 3

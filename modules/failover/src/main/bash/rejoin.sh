@@ -68,6 +68,10 @@ setting() { printf "%s = '%s'\n" "$1" "$(printf %s "$2" | sed "s/\\\\/&&/g; s/'/
 is_there() { [ -e "$1" ] || [ -L "$1" ]; }
 kilobytes() { { as_postgres du -skc --exclude=pg_wal "$@" 2>/dev/null || true; } | tail -n 1 | cut -f 1; }
 
+# Flushes the named files. Without -d, the sync of uutils (Ubuntu 25.10 and later) waits for every file system.
+flush=(sync)
+[[ $(sync --version 2>&1) != *uutils* ]] || flush+=(-d)
+
 # Replaces a file atomically and durably. A link to it and its mode stay, even a read-only one.
 write_file() { # FILE CONTENT
   # shellcheck disable=SC2016 # the inner shell expands these
@@ -75,7 +79,7 @@ write_file() { # FILE CONTENT
     [ ! -e "$new" ] || rm -f "$new"
     cat >"$new"
     [ ! -e "$file" ] || chmod --reference="$file" "$new"
-    sync "$new"; mv -f "$new" "$file"; sync "${file%/*}"' "$1" <<<"$2"
+    "$@" "$new"; mv -f "$new" "$file"; "$@" "${file%/*}"' "$1" "${flush[@]}" <<<"$2"
 }
 
 remove() {
@@ -452,7 +456,7 @@ add_setting() { edit_settings append_line "$(setting "$@")"; }
 configure_standby() {
   local file
   # First, because a server without the fence must never start as a primary.
-  [ -e "$DATA/standby.signal" ] || { as_postgres touch "$DATA/standby.signal" && sync "$DATA"; }
+  [ -e "$DATA/standby.signal" ] || { as_postgres touch "$DATA/standby.signal" && "${flush[@]}" "$DATA"; }
   edit_settings standby_settings
   clear_recovery_targets
   # pg_rewind also copies the primary's .ready files. After a promotion this server would archive that WAL again, and an
@@ -678,7 +682,7 @@ fetch_segment() { # SEGMENT BYTES
 # Puts the segment that fetch_segment has copied into pg_wal.
 install_segment() { # FILE
   local new=$DATA/pg_wal/xlogtemp.0
-  { as_postgres cp "$scratch/source-wal" "$new" && sync "$new" && as_postgres mv "$new" "$DATA/pg_wal/$1"; } ||
+  { as_postgres cp "$scratch/source-wal" "$new" && "${flush[@]}" "$new" && as_postgres mv "$new" "$DATA/pg_wal/$1"; } ||
     fail "cannot write $DATA/pg_wal/$1. Free disk space."
 }
 
@@ -1488,7 +1492,7 @@ save_diverged() {
   saved=$SAVE_DIRECTORY/diverged-$(date -u +%Y%m%dT%H%M%SZ)-$$
   write_report | as_postgres tee "$saving/report.jsonl" >/dev/null || save_failed 'the report'
   {
-    as_postgres rm -rf "$saving/work" && find "$saving" -exec sync {} + && as_postgres mv "$saving" "$saved" && sync "$SAVE_DIRECTORY"
+    as_postgres rm -rf "$saving/work" && find "$saving" -exec "${flush[@]}" {} + && as_postgres mv "$saving" "$saved" && "${flush[@]}" "$SAVE_DIRECTORY"
   } || save_failed 'the diverged WAL'
   as_postgres ln -sfn "$saved" "$saved_link"
 }
@@ -1908,12 +1912,12 @@ swap_place() { # LINK OLD_DIRECTORY
     carry_over_own_files "$1"
     as_postgres mkdir -p -m 700 "$2"
     database_entries "$1" "$place" -exec mv -t "$2" {} +
-    sync "$2" "$place"
+    "${flush[@]}" "$2" "$place"
     as_postgres mv -T "$place"/.rejoin-{new,ready}
-    sync "$place"
+    "${flush[@]}" "$place"
   fi
   database_entries "$1" "$place/.rejoin-ready" -exec mv -t "$place" {} +
-  sync "$place"
+  "${flush[@]}" "$place"
 }
 
 # Adds the configuration and the links that the previous data needs to start.
@@ -2041,7 +2045,7 @@ stage_links() {
     staged=${places[$link]}/.rejoin-new
     as_postgres mkdir -m "$mode" "$staged" &&
       database_tree "$link" -type d -print0 | (cd "$staged" && as_postgres xargs -0r mkdir -m "$mode") &&
-      database_tree "$link" -type f -user "$owner" \( -perm -u=rw -o -exec chmod u+rw {} \; \) -exec cp -l --parents -t "$staged" {} + || return
+      database_tree "$link" -type f -user "$owner" \( -perm -600 -o -exec chmod u+rw {} \; \) -exec cp -l --parents -t "$staged" {} + || return
   done
   staged=$DATA/.rejoin-new
   for link in "${!places[@]}"; do
@@ -2357,7 +2361,7 @@ replace_data() {
 ### Generated from src/main/rejoin/main.sh by assemble.sh
 # Gathers the facts, chooses an action and carries it out.
 
-product_version=0.2.0
+product_version=0.3.0
 dry_run='' required='' restart_on_failure=''
 
 parse_arguments() {

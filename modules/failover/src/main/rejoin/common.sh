@@ -33,6 +33,10 @@ setting() { printf "%s = '%s'\n" "$1" "$(printf %s "$2" | sed "s/\\\\/&&/g; s/'/
 is_there() { [ -e "$1" ] || [ -L "$1" ]; }
 kilobytes() { { as_postgres du -skc --exclude=pg_wal "$@" 2>/dev/null || true; } | tail -n 1 | cut -f 1; }
 
+# Flushes the named files. Without -d, the sync of uutils (Ubuntu 25.10 and later) waits for every file system.
+flush=(sync)
+[[ $(sync --version 2>&1) != *uutils* ]] || flush+=(-d)
+
 # Replaces a file atomically and durably. A link to it and its mode stay, even a read-only one.
 write_file() { # FILE CONTENT
   # shellcheck disable=SC2016 # the inner shell expands these
@@ -40,7 +44,7 @@ write_file() { # FILE CONTENT
     [ ! -e "$new" ] || rm -f "$new"
     cat >"$new"
     [ ! -e "$file" ] || chmod --reference="$file" "$new"
-    sync "$new"; mv -f "$new" "$file"; sync "${file%/*}"' "$1" <<<"$2"
+    "$@" "$new"; mv -f "$new" "$file"; "$@" "${file%/*}"' "$1" "${flush[@]}" <<<"$2"
 }
 
 remove() {

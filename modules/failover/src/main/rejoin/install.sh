@@ -102,12 +102,12 @@ swap_place() { # LINK OLD_DIRECTORY
     carry_over_own_files "$1"
     as_postgres mkdir -p -m 700 "$2"
     database_entries "$1" "$place" -exec mv -t "$2" {} +
-    sync "$2" "$place"
+    "${flush[@]}" "$2" "$place"
     as_postgres mv -T "$place"/.rejoin-{new,ready}
-    sync "$place"
+    "${flush[@]}" "$place"
   fi
   database_entries "$1" "$place/.rejoin-ready" -exec mv -t "$place" {} +
-  sync "$place"
+  "${flush[@]}" "$place"
 }
 
 # Adds the configuration and the links that the previous data needs to start.

@@ -1,6 +1,6 @@
 # Gathers the facts, chooses an action and carries it out.
 
-product_version=0.2.0
+product_version=0.3.0
 dry_run='' required='' restart_on_failure=''
 
 parse_arguments() {

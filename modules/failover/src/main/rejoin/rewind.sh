@@ -30,7 +30,7 @@ stage_links() {
     staged=${places[$link]}/.rejoin-new
     as_postgres mkdir -m "$mode" "$staged" &&
       database_tree "$link" -type d -print0 | (cd "$staged" && as_postgres xargs -0r mkdir -m "$mode") &&
-      database_tree "$link" -type f -user "$owner" \( -perm -u=rw -o -exec chmod u+rw {} \; \) -exec cp -l --parents -t "$staged" {} + || return
+      database_tree "$link" -type f -user "$owner" \( -perm -600 -o -exec chmod u+rw {} \; \) -exec cp -l --parents -t "$staged" {} + || return
   done
   staged=$DATA/.rejoin-new
   for link in "${!places[@]}"; do

@@ -56,7 +56,7 @@ save_diverged() {
   saved=$SAVE_DIRECTORY/diverged-$(date -u +%Y%m%dT%H%M%SZ)-$$
   write_report | as_postgres tee "$saving/report.jsonl" >/dev/null || save_failed 'the report'
   {
-    as_postgres rm -rf "$saving/work" && find "$saving" -exec sync {} + && as_postgres mv "$saving" "$saved" && sync "$SAVE_DIRECTORY"
+    as_postgres rm -rf "$saving/work" && find "$saving" -exec "${flush[@]}" {} + && as_postgres mv "$saving" "$saved" && "${flush[@]}" "$SAVE_DIRECTORY"
   } || save_failed 'the diverged WAL'
   as_postgres ln -sfn "$saved" "$saved_link"
 }

@@ -100,7 +100,7 @@ fetch_segment() { # SEGMENT BYTES
 # Puts the segment that fetch_segment has copied into pg_wal.
 install_segment() { # FILE
   local new=$DATA/pg_wal/xlogtemp.0
-  { as_postgres cp "$scratch/source-wal" "$new" && sync "$new" && as_postgres mv "$new" "$DATA/pg_wal/$1"; } ||
+  { as_postgres cp "$scratch/source-wal" "$new" && "${flush[@]}" "$new" && as_postgres mv "$new" "$DATA/pg_wal/$1"; } ||
     fail "cannot write $DATA/pg_wal/$1. Free disk space."
 }
 

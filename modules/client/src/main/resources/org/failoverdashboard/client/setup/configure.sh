@@ -134,7 +134,7 @@ configure_sudo() {
   systemctl=$(command -v systemctl)
   rule="$owner ALL=(root) NOPASSWD: $systemctl start $unit, $systemctl stop $unit, $systemctl is-active $unit"
   keep "$file" '' '' "$rule"
-  visudo -cqf - <<<"$rule" || die "Cannot validate the sudo rule for $unit. Install sudo."
+  visudo -cqf /dev/stdin <<<"$rule" || die "Cannot validate the sudo rule for $unit. Install sudo."
   output=$(set -e; write_file "$file" root 440 "$rule" "Let $owner start and stop $unit")
   [ -z "$output" ] || { echo "$output"; [ -z "$dry_run" ] || return 0; }
   output=$(as_owner sudo -n systemctl is-active "$unit" 2>&1) || true

@@ -82,7 +82,8 @@ find_other_server() {
 
 takeover_phase() { sed -n '1s/^patroni_phase=//p' "$patroni_record" 2>/dev/null || true; }
 major_version() { as_owner "$bin/postgres" -V | sed -E 's/^[^0-9]*([0-9]+).*/\1/'; }
-sshd_setting() { sshd -T -C "user=$owner,host=localhost,addr=127.0.0.1" 2>/dev/null | sed -n "s/^$1 //p" || true; }
+# OpenSSH 10.4 and later print the names in mixed case.
+sshd_setting() { sshd -T -C "user=$owner,host=localhost,addr=127.0.0.1" 2>/dev/null | sed -n "s/^$1 //Ip" || true; }
 passfile_parameter() { sed -nE "s/.*passfile *= *'*([^' &]+).*/\1/p"; }
 streaming_password_file() { configured primary_conninfo | passfile_parameter | grep . || echo "$home/.pgpass"; }
 
