@@ -4,9 +4,9 @@
 
 # In the order of the CI rotation.
 SUITES="storage monitoring operations access identity pages forms alerts failover leader switchover routing clients
-  rejoin host-safety setup regions instances control-plane group managers migration large-fleets"
+  rejoin host-safety setup versions regions instances control-plane group managers migration large-fleets"
 # These build releases or need programs that the distributions lack, so --all leaves them out.
-RELEASE_SUITES="upgrade packages kubernetes campaign"
+RELEASE_SUITES="upgrade packages containers kubernetes campaign"
 
 # Prints the core and all suites, one per line.
 suite_names() {
@@ -35,38 +35,49 @@ need_hosts() {
   need "$1" procps pgrep
 }
 
+# from_conda NAME ADVICE PACKAGE...: installs packages of conda-forge in target/NAME.
+from_conda() {
+  local log=$REPO/.failover/logs/$1.log
+  command -v micromamba >/dev/null || die "$2, or install micromamba to use conda-forge's build."
+  progress "Installing $1" "$log" micromamba create -y -p "$REPO/target/$1" --override-channels -c conda-forge "${@:3}" ||
+    die "Cannot install $1. See $log"
+}
+
 need_kubernetes() {
-  local prefix=$REPO/target/kubernetes log=$REPO/.failover/logs/kubernetes.log
-  PATH=$PATH:$prefix/bin
-  type etcd kube-apiserver kube-controller-manager kubectl helm &>/dev/null && return
-  command -v micromamba >/dev/null ||
-    die "The kubernetes suite needs etcd, kube-apiserver, kube-controller-manager, kubectl and helm." \
-      "Put them on PATH, or install micromamba, which fetches them from conda-forge."
-  progress "Installing Kubernetes" "$log" micromamba create -y -p "$prefix" --override-channels -c conda-forge \
-    etcd kubernetes-{server,client,helm} || die "Cannot install Kubernetes. See $log"
+  PATH=$PATH:$REPO/target/kubernetes/bin
+  type etcd kube-apiserver kube-controller-manager kubectl helm &>/dev/null ||
+    from_conda kubernetes "Put etcd, kube-apiserver, kube-controller-manager, kubectl and helm on PATH" \
+      etcd kubernetes-{server,client,helm}
+}
+
+need_compose() {
+  PATH=$REPO/target/compose/bin:$PATH
+  # Debian 12 has version 1, which cannot read the file.
+  docker-compose up --help 2>/dev/null | grep -- --wait >/dev/null ||
+    from_conda compose "Put docker-compose 2 or later on PATH" docker-compose
 }
 
 # need_postgres_version VERSION: the distribution's, or else that of conda-forge in target/postgresql-VERSION.
 need_postgres_version() {
-  local prefix=$REPO/target/postgresql-$1 log=$REPO/.failover/logs/postgresql-$1.log
-  [[ ! -x /usr/lib/postgresql/$1/bin/postgres && ! -x $prefix/bin/postgres ]] || return 0
-  command -v micromamba >/dev/null ||
-    die "The campaign needs PostgreSQL $1. Install the package postgresql-$1, or micromamba, which fetches it from conda-forge."
-  progress "Installing PostgreSQL $1" "$log" micromamba create -y -p "$prefix" --override-channels -c conda-forge "postgresql=$1" ||
-    die "Cannot install PostgreSQL $1. See $log"
+  [[ -x /usr/lib/postgresql/$1/bin/postgres || -x $REPO/target/postgresql-$1/bin/postgres ]] ||
+    from_conda "postgresql-$1" "Install the package postgresql-$1" "postgresql=$1"
+}
+
+# need_debian PURPOSE NAME RELEASE [PACKAGE,...]: downloads the root directory of a minimal Debian to target/NAME.
+need_debian() {
+  local image=$REPO/target/$2 log=$REPO/.failover/logs/$2.log
+  [ ! -d "$image" ] || return 0
+  need "$1" debootstrap /usr/sbin/debootstrap
+  rm -rf "$image.new"
+  progress "Downloading Debian" "$log" /usr/sbin/debootstrap --variant=minbase ${4:+"--include=$4"} "$3" "$image.new" ||
+    die "Cannot download Debian. See $log"
+  mv "$image.new" "$image"
 }
 
 # need_patroni_image PURPOSE: downloads the root directory of the hosts that systemd-nspawn boots.
 need_patroni_image() {
-  local image=$REPO/target/patroni-image log=$REPO/.failover/logs/patroni-image.log
   local packages=systemd-sysv,systemd-container,dbus,libpam-systemd,openssh-server,sudo,iproute2,procps,curl,ca-certificates
-  [ ! -d "$image" ] || return 0
-  need "$1" debootstrap /usr/sbin/debootstrap
-  rm -rf "$image.new"
-  progress "Downloading Debian with Patroni" "$log" /usr/sbin/debootstrap --variant=minbase \
-    "--include=$packages,postgresql,haproxy,patroni,python3-etcd,python3-systemd,etcd-server" bookworm "$image.new" ||
-    die "Cannot download Debian. See $log"
-  mv "$image.new" "$image"
+  need_debian "$1" patroni-image bookworm "$packages,postgresql,haproxy,patroni,python3-etcd,python3-systemd,etcd-server"
 }
 
 # Builds the commit of the newest compatibility fixture in target/earlier. A release that was unpacked there is kept.
@@ -94,7 +105,11 @@ install_prerequisites() {
       need "The test of host access" openssh-client ssh-keygen
       need "The backup test" pgbouncer /usr/sbin/pgbouncer
       ;;
-    access | pages | forms | operations)
+    pages)
+      install_prerequisites forms
+      need "$purpose" firefox-esr firefox
+      ;;
+    access | forms | operations)
       need_browser
       need "$purpose" openssh-client ssh-keygen
       ;;
@@ -111,6 +126,7 @@ install_prerequisites() {
       ;;
     alerts)
       need_browser
+      need "$purpose" prometheus
       need "$purpose" 'promtool|prometheus'
       need "$purpose" prometheus-alertmanager
       need "$purpose" openssl
@@ -155,6 +171,10 @@ install_prerequisites() {
       need "$purpose" curl
       need "$purpose" haproxy /usr/sbin/haproxy
       ;;
+    versions)
+      install_prerequisites setup
+      for version in 13 14; do need_postgres_version $version; done
+      ;;
     regions)
       need_browser
       need "$purpose" prometheus-alertmanager
@@ -180,12 +200,21 @@ install_prerequisites() {
     packages)
       need_hosts "$purpose"
       need "$purpose" curl
-      need "$purpose" redis-server
       need "$purpose" debootstrap /usr/sbin/debootstrap
       need "$purpose" systemd systemd-analyze
-      need "$purpose" buildah
+      package
+      ;;
+    containers)
+      need_hosts "$purpose"
+      need "$purpose" curl
       need "$purpose" podman
       need "$purpose" runc
+      need "$purpose" netavark /usr/lib/podman/netavark
+      need "$purpose" aardvark-dns /usr/lib/podman/aardvark-dns
+      need "$purpose" iptables /usr/sbin/iptables
+      need "$purpose" dnsmasq-base /usr/sbin/dnsmasq
+      need_compose
+      need_debian "$purpose" debian-13 trixie
       package
       ;;
     campaign)

@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: failover-dashboard
     app.kubernetes.io/instance: failover
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   podSelector:
@@ -31,7 +31,7 @@ metadata:
   labels:
     app.kubernetes.io/name: failover-dashboard
     app.kubernetes.io/instance: failover
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   maxUnavailable: 1
@@ -50,7 +50,7 @@ metadata:
   labels:
     app.kubernetes.io/name: failover-dashboard
     app.kubernetes.io/instance: failover
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   type: ClusterIP
@@ -76,7 +76,7 @@ metadata:
   labels:
     app.kubernetes.io/name: failover-dashboard
     app.kubernetes.io/instance: failover
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
     failover-dashboard/observers: "true"
 spec:
@@ -98,7 +98,7 @@ metadata:
   labels:
     app.kubernetes.io/name: failover-dashboard
     app.kubernetes.io/instance: failover
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   replicas: 3
@@ -116,7 +116,7 @@ spec:
       labels:
         app.kubernetes.io/name: failover-dashboard
         app.kubernetes.io/instance: failover
-        app.kubernetes.io/version: "0.2.0"
+        app.kubernetes.io/version: "0.3.0"
         app.kubernetes.io/managed-by: Helm
     spec:
       automountServiceAccountToken: false
@@ -143,7 +143,7 @@ spec:
               app.kubernetes.io/instance: failover
       containers:
         - name: observer
-          image: "failover-dashboard:0.2.0"
+          image: "failover-dashboard:0.3.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             runAsNonRoot: true

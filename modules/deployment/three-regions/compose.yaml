@@ -12,7 +12,7 @@ x-service: &service
 
 x-control-plane: &control-plane
   <<: *service
-  image: failover-control-plane:0.2.0
+  image: failover-control-plane:0.3.0
   volumes: ["control-plane:/data"]
   environment:
     HOST: ${HOST:?the private IPv4 address of this host}
@@ -44,7 +44,7 @@ services:
   # No depends_on: the instance must also start while the control database is unavailable.
   dashboard:
     <<: *service
-    image: failover-dashboard:0.2.0
+    image: failover-dashboard:0.3.0
     build: {context: ../../.., dockerfile: modules/deployment/containers/Containerfile}
     volumes: ["instance:/data"]
     environment:

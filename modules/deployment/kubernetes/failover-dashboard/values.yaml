@@ -26,6 +26,12 @@ nodePasswordsSecret: ""
 # FAILOVER_NODES_CA_FILE and FAILOVER_REDIS_CA_FILE.
 caConfigMap: ""
 
+# An existing ConfigMap with scripts for hooks and commands, mounted as executable files at /etc/failover/scripts.
+scriptsConfigMap: ""
+
+# Omits the user and group ID 10001, for a platform that assigns its own, such as OpenShift.
+platformAssignsIds: false
+
 # Keeps buffered history across restarts while the control database is unavailable.
 journal:
   size: 1Gi

@@ -1,4 +1,4 @@
-image: failover-control-plane:0.2.0
+image: failover-control-plane:0.3.0
 
 # An existing Secret with the keys POSTGRES_PASSWORD, REPLICATION_PASSWORD, REST_API_PASSWORD, REDIS_PASSWORD,
 # FAILOVER_DB_PASSWORD and FAILOVER_DB_OWNER_PASSWORD.

@@ -11,8 +11,10 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{- define "rights" -}}
 runAsNonRoot: true
+{{- if not .Values.platformAssignsIds }}
 runAsUser: 10001
 runAsGroup: 10001
+{{- end }}
 seccompProfile:
   type: RuntimeDefault
 allowPrivilegeEscalation: false

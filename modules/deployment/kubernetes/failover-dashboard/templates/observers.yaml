@@ -28,7 +28,9 @@ spec:
       enableServiceLinks: false
       terminationGracePeriodSeconds: 60
       securityContext:
+        {{- if not .Values.platformAssignsIds }}
         fsGroup: 10001
+        {{- end }}
         fsGroupChangePolicy: OnRootMismatch
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets:
@@ -167,6 +169,11 @@ spec:
               mountPath: /etc/failover/ca
               readOnly: true
             {{- end }}
+            {{- if .Values.scriptsConfigMap }}
+            - name: scripts
+              mountPath: /etc/failover/scripts
+              readOnly: true
+            {{- end }}
         {{- if (.Values.primaries).keySecret }}
         # Runs in every pod, because a single copy could fail together with a primary.
         - name: primaries
@@ -229,6 +236,12 @@ spec:
         - name: ca
           configMap:
             name: {{ . }}
+        {{- end }}
+        {{- with .Values.scriptsConfigMap }}
+        - name: scripts
+          configMap:
+            name: {{ . }}
+            defaultMode: 365 # 0555
         {{- end }}
         {{- with (.Values.primaries).keySecret }}
         - name: key

@@ -1,7 +1,5 @@
 #!/usr/bin/env bash
-# shellcheck source=/dev/null
-# docker-entrypoint.sh postgres ARGUMENT...: initializes and starts a server like the postgres image does. INIT replaces
-# /docker-entrypoint-initdb.d.
+# docker-entrypoint.sh postgres ARGUMENT...: initializes and starts a server like the postgres image does.
 set -euo pipefail
 export PGUSER=${POSTGRES_USER-postgres} PGDATABASE=postgres
 if [ ! -s "$PGDATA/PG_VERSION" ]; then
@@ -9,12 +7,6 @@ if [ ! -s "$PGDATA/PG_VERSION" ]; then
   echo "host all all all scram-sha-256" >>"$PGDATA/pg_hba.conf"
   pg_ctl --wait -o "-c listen_addresses=''" start
   [ -z "${POSTGRES_DB-}" ] || createdb "$POSTGRES_DB"
-  for file in "$INIT"/*; do
-    case $file in
-      *.sh) . "$file" ;;
-      *.sql) psql -v ON_ERROR_STOP=1 -f "$file" ;;
-    esac
-  done
   pg_ctl --wait --mode fast stop
 fi
 exec "$@" -c listen_addresses='*'

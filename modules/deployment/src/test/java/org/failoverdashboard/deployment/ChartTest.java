@@ -33,6 +33,7 @@ final class ChartTest {
           Map.entry("tlsSecret", "dashboard-tls"),
           Map.entry("nodePasswordsSecret", "node-passwords"),
           Map.entry("caConfigMap", "authorities"),
+          Map.entry("scriptsConfigMap", "hooks"),
           Map.entry("image.pullSecrets[0]", "registry"),
           Map.entry("journal.storageClass", "fast"),
           Map.entry("ingress.enabled", "true"),
@@ -76,6 +77,24 @@ final class ChartTest {
         assertThatThrownBy(() -> Manifests.check(manifest)).hasMessageContaining("replicaz");
       }
     }
+  }
+
+  @Test
+  void platformCanAssignTheUserAndGroup() throws IOException {
+    assertThat(renderTemplate(ALL_VALUES)).contains("runAsUser", "runAsGroup", "fsGroup:");
+    assertThat(renderTemplate(Map.of("platformAssignsIds", "true", "primaries.keySecret", "key")))
+        .contains("runAsNonRoot: true")
+        .doesNotContain("10001");
+  }
+
+  @Test
+  void scriptsAreMountedAsExecutableFiles() throws IOException {
+    JsonNode pod =
+        Manifests.find(Manifests.parse(renderTemplate(ALL_VALUES)), "StatefulSet")
+            .at("/spec/template/spec");
+
+    assertThat(pod.findValuesAsText("mountPath")).contains("/etc/failover/scripts");
+    assertThat(pod.findValue("defaultMode").asInt()).isEqualTo(0555);
   }
 
   /** What observers share may be away without Kubernetes taking all of them out, or ending them. */

@@ -1,250 +1,99 @@
 package org.failoverdashboard.deployment;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.failoverdashboard.common.ProductVersion;
-import org.failoverdashboard.common.time.SystemTime;
-import org.failoverdashboard.common.time.Time;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.yaml.snakeyaml.Yaml;
 
-/**
- * {@code compose.yaml} without an engine: each service runs under its name on a network of its own,
- * with the variables, commands, files and order that stand there. A release, and the PostgreSQL and
- * Redis of Debian, stand for the images.
- */
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
-@Tag("packages")
+/** Follows the manual's evaluation with Docker Compose. */
+@Timeout(value = 25, unit = TimeUnit.MINUTES)
+@Tag("containers")
+@Tag("fault")
 final class ComposeIT {
-  private static final JsonMapper JSON = new JsonMapper();
-  private static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();
-  private static final Path CONTAINERS = REPOSITORY.resolve("modules/deployment/containers");
-  private static final Path SCRIPTS = Path.of("src/test/bash").toAbsolutePath();
-  private static final Duration TIMEOUT = Duration.ofMinutes(10);
-  private static final String DASHBOARD_IMAGE = "failover-dashboard:" + ProductVersion.CURRENT;
-  private static final String DASHBOARD_URL = "http://localhost:9080";
+  private static final List<String> NODES = List.of("billing-fra", "billing-dub", "billing-iad");
+  private static final String STANDBYS_SQL =
+      "select count(*) from pg_stat_replication where application_name like 'billing-%'";
 
-  private final Time time = new SystemTime();
-  private final Map<String, Process> processes = new HashMap<>();
-  private JsonNode compose = JSON.createObjectNode();
-  @TempDir private Path directory;
-
-  @BeforeEach
-  void createHosts() throws Exception {
-    assertTrue(
-        start("probe", List.of("unshare", "--mount", "--net", "--pid", "--fork", "true"), Map.of())
-                .waitFor()
-            == 0,
-        "compose.yaml is not tried: only root may make hosts with networks of their own");
-    // Unlike Jackson's own reader this one takes what "<<" refers to.
-    Object parsedYaml = new Yaml().load(Files.readString(CONTAINERS.resolve("compose.yaml")));
-    compose = JSON.valueToTree(parsedYaml);
-    makeWorldAccessible(directory);
-    // The checkout may be closed to the users that run the services.
-    Path entry = Path.of("docker-entrypoint.sh");
-    makeWorldAccessible(Files.copy(SCRIPTS.resolve(entry), directory.resolve(entry)));
-    try (Stream<Path> files = Files.list(REPOSITORY.resolve("target/release"))) {
-      Path archive =
-          files.filter(file -> file.toString().endsWith(".tar.gz")).findFirst().orElseThrow();
-      List<String> tarCommand = List.of("tar", "-xzf", archive.toString(), "--strip-components=1");
-      assertThat(start("image", tarCommand, Map.of()).waitFor()).isZero();
-    }
-    List<String> command = new ArrayList<>(List.of("unshare", "--mount", "--net", "--pid"));
-    command.addAll(List.of("--fork", "--kill-child", "--mount-proc", "bash"));
-    command.addAll(List.of(SCRIPTS.resolve("compose.sh").toString(), directory.toString()));
-    compose.path("services").fieldNames().forEachRemaining(command::add);
-    processes.put("", start("hosts", command, Map.of()));
-    await("the hosts", () -> readLog("hosts").endsWith("ready\n"));
-  }
-
-  @AfterEach
-  void stopHosts() throws InterruptedException {
-    Process hosts = processes.get("");
-    if (hosts != null) {
-      hosts.destroyForcibly().waitFor();
-    }
-  }
+  @AutoClose private ContainerEngine engine;
+  private final List<String> acknowledged = new ArrayList<>();
 
   @Test
-  void composeStackServesDashboardAndMonitorsCluster() throws Exception {
-    startService("watch");
+  void clusterFailsOverAndRejoinsBeforeAndAfterItsAddressesChange() throws IOException {
+    engine = new ContainerEngine();
+    engine.compose("up --wait");
+    assertThat(engine.compose("exec -T dashboard failover readiness billing"))
+        .containsPattern("The host is lost +automatic");
+    assertThat(engine.run("curl", "-fsS", "http://127.0.0.1:9080/login.xhtml")).contains("Sign in");
+    assertThat(engine.compose("logs control")).doesNotContain("role \"postgres\" does not exist");
+    engine.run(psql("create table invoice (id serial)"));
 
-    assertThat(requireProcess("watch").waitFor()).as(readLog("watch")).isZero();
-    assertThat(readLog("watch")).contains("billing-fra", "billing-iad", "is monitored");
-    assertThat(commandSucceeds("dashboard", "curl", "-fs", DASHBOARD_URL + "/login.xhtml"))
-        .isTrue();
-    await(
-        "a healthy cluster",
-        () -> {
-          commandSucceeds(
-              "dashboard", "curl", "-su", "admin:development", DASHBOARD_URL + "/api/v1/status");
-          JsonNode clusters = JSON.readTree(readLog("asked")).path("clusters");
-          return clusters.path(0).path("diagnosis").path("kind").asText().equals("HEALTHY");
-        });
-    assertThat(requireProcess("redis").isAlive()).as(readLog("redis")).isTrue();
-  }
+    killPrimaryAndAwaitRejoin();
 
-  /** Starts the service after what it depends on. */
-  private void startService(String name) throws Exception {
-    JsonNode service = compose.path("services").path(name);
-    for (var dependency : service.path("depends_on").properties()) {
-      if (!processes.containsKey(dependency.getKey())) {
-        startService(dependency.getKey());
-      }
-      if (dependency.getValue().path("condition").asText().equals("service_healthy")) {
-        await(dependency.getKey(), () -> isHealthy(dependency.getKey()));
-      }
+    String primary = currentPrimary();
+    List<String> addresses = addresses();
+    engine.compose("down");
+    // Occupies the former addresses, because an engine may assign them again.
+    engine.compose("up --detach redis");
+    for (int i = 0; i < 10; i++) {
+      engine.run("podman run -d --network failover_default debian:13-slim sleep 1d".split(" "));
     }
-    Path serviceDirectory =
-        makeWorldAccessible(Files.createDirectory(directory.resolve(name + ".own")));
-    Map<String, String> variables = new HashMap<>();
-    service
-        .path("environment")
-        .properties()
-        .forEach(entry -> variables.put(entry.getKey(), entry.getValue().asText()));
-    variables.put("HOME", serviceDirectory.toString());
-    variables.put("FAILOVER_DATA", serviceDirectory.resolve("observer").toString());
-    variables.put("PGDATA", serviceDirectory.resolve("data").toString());
-    variables.put(
-        "INIT",
-        makeWorldAccessible(Files.createDirectory(serviceDirectory.resolve("init"))).toString());
-    for (JsonNode config : service.path("configs")) {
-      String file = config.path("target").asText().replaceFirst(".*/", "");
-      Files.writeString(
-          serviceDirectory.resolve("init").resolve(file),
-          readConfig(config.path("source").asText()));
+    engine.compose("up --wait");
+    assertThat(addresses()).doesNotContainAnyElementsOf(addresses);
+    awaitProtection();
+    assertThat(currentPrimary()).as("a restart is no reason to fail over").isEqualTo(primary);
+
+    // A second automatic failover would wait for the cool-down.
+    engine.compose("exec -T dashboard failover switchover billing --reason test --yes");
+    awaitProtection();
+    assertThat(currentPrimary()).isNotEqualTo(primary);
+    assertThat(engine.run(psql("select id from invoice")).lines()).containsAll(acknowledged);
+  }
+
+  private void killPrimaryAndAwaitRejoin() throws IOException {
+    write();
+    String primary = currentPrimary();
+    engine.compose("kill " + primary);
+    write();
+    assertThat(currentPrimary()).isNotEqualTo(primary);
+    engine.compose("start " + primary);
+    awaitProtection();
+  }
+
+  private void awaitProtection() throws IOException {
+    engine.await(output -> output.equals("2\n"), psql(STANDBYS_SQL));
+    engine.await(
+        output -> output.contains("ready for failover  0") && !output.contains("verified"),
+        "docker-compose exec -T dashboard failover readiness billing".split(" "));
+    write();
+  }
+
+  private void write() throws IOException {
+    acknowledged.add(
+        engine.await(_ -> true, psql("insert into invoice default values returning id")).strip());
+  }
+
+  private String currentPrimary() throws IOException {
+    return engine.await(_ -> true, psql("show cluster_name")).strip();
+  }
+
+  private List<String> addresses() throws IOException {
+    List<String> addresses = new ArrayList<>();
+    for (String node : NODES) {
+      addresses.add(engine.compose("exec -T " + node + " hostname -i"));
     }
-    String network = service.path("network_mode").asText("service:" + name);
-    List<String> command = enterHostCommand(network.replaceFirst("service:", ""));
-    if (service.path("image").asText().equals(DASHBOARD_IMAGE)) {
-      command.addAll(List.of("setpriv", "--reuid=10001", "--regid=0", "--clear-groups"));
-      command.addAll(List.of("--no-new-privs", "--bounding-set=-all"));
-      command.add(directory.resolve("bin/failover").toString());
-      command.addAll(toArguments(service.path("command"), "serve"));
-    } else {
-      command.addAll(List.of("runuser", "-u", "postgres", "--"));
-      boolean ready = service.has("entrypoint") || name.equals("redis");
-      command.addAll(
-          toArguments(service.path("entrypoint"), ready ? "env" : "docker-entrypoint.sh"));
-      command.addAll(toArguments(service.path("command"), "postgres"));
-    }
-    processes.put(name, start(name, command, variables));
+    return addresses;
   }
 
-  private Process requireProcess(String name) {
-    return Objects.requireNonNull(processes.get(name), name);
-  }
-
-  private String readConfig(String config) throws IOException {
-    JsonNode source = compose.path("configs").path(config);
-    return source.has("file")
-        ? Files.readString(CONTAINERS.resolve(source.path("file").asText()))
-        : unescape(source.path("content").asText());
-  }
-
-  private static List<String> toArguments(JsonNode list, String fallback) {
-    List<String> arguments = new ArrayList<>();
-    list.forEach(argument -> arguments.add(unescape(argument.asText())));
-    return arguments.isEmpty() ? List.of(fallback) : arguments;
-  }
-
-  /** Compose itself fills in what follows a single one. */
-  private static String unescape(String text) {
-    return text.replace("$$", "$");
-  }
-
-  /** As the file says, or else the image. */
-  private boolean isHealthy(String name) throws IOException {
-    assertThat(requireProcess(name).isAlive()).as("%s: %s", name, readLog(name)).isTrue();
-    List<String> healthCheck =
-        toArguments(compose.at("/services/" + name + "/healthcheck/test"), "");
-    return healthCheck.size() > 1
-        ? commandSucceeds(name, healthCheck.subList(1, healthCheck.size()).toArray(String[]::new))
-        : commandSucceeds(name, "curl", "-fs", DASHBOARD_URL + "/health/started");
-  }
-
-  private boolean commandSucceeds(String host, String... arguments) throws IOException {
-    List<String> command = enterHostCommand(host);
-    command.addAll(List.of(arguments));
-    return start("asked", command, Map.of()).onExit().join().exitValue() == 0;
-  }
-
-  private List<String> enterHostCommand(String host) throws IOException {
-    String first = Files.readString(directory.resolve(host + ".pid")).strip();
-    long outerPid = requireProcess("").children().findFirst().orElseThrow().pid();
-    return new ArrayList<>(
-        List.of(
-            "nsenter",
-            "--target",
-            Long.toString(outerPid),
-            "--mount",
-            "--net",
-            "--pid",
-            "--",
-            "nsenter",
-            "--target",
-            first,
-            "--mount",
-            "--uts",
-            "--net",
-            "--pid",
-            "--"));
-  }
-
-  private Process start(String name, List<String> command, Map<String, String> variables)
-      throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
-    builder.environment().putAll(variables);
-    String postgresBin;
-    try (Stream<Path> versions = Files.list(Path.of("/usr/lib/postgresql"))) {
-      postgresBin = versions.sorted().toList().getLast().resolve("bin").toString();
-    }
-    builder
-        .environment()
-        .merge("PATH", directory + ":" + postgresBin, (path, extraPath) -> extraPath + ":" + path);
-    Path log = directory.resolve(name + ".log");
-    return builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
-  }
-
-  private String readLog(String name) throws IOException {
-    return Files.readString(directory.resolve(name + ".log"), UTF_8);
-  }
-
-  private static Path makeWorldAccessible(Path path) throws IOException {
-    return Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxrwxrwx"));
-  }
-
-  private interface Condition {
-    boolean holds() throws IOException;
-  }
-
-  private void await(String description, Condition condition)
-      throws IOException, InterruptedException {
-    long limit = time.nanoTime() + TIMEOUT.toNanos();
-    while (!condition.holds()) {
-      assertThat(time.nanoTime()).as("waited in vain for " + description).isLessThan(limit);
-      time.sleep(Duration.ofMillis(500));
-    }
+  /** Connects through HAProxy's published port. */
+  private static String[] psql(String sql) {
+    return new String[] {
+      "timeout", "20", "psql", "-XAtqc", sql, "postgresql://app:development@127.0.0.1:15432/app"
+    };
   }
 }

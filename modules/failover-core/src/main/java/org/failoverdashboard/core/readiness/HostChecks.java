@@ -24,7 +24,8 @@ final class HostChecks {
               failedHostChecks(Subject.ACCESS),
               "{node} cannot be rejoined, restarted or rebuilt, because the SSH login fails: {value}.",
               RUN_SETUP_REMEDY
-                  + " to install the key and record the host key. Check that sshd admits the PostgreSQL user from every instance."),
+                  + " to install the key and record the host key. Check that sshd admits the PostgreSQL user from every instance."
+                  + " If the error is \"No user exists\", add the instance's user ID to its /etc/passwd instead."),
           new ReadinessCheck(
               "host-script",
               LONG_WAY_BACK,
