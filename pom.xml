@@ -37,11 +37,11 @@
 
   <properties>
     <!-- The release number. VersionTest copies it to the files that are used without a build. -->
-    <revision>0.2.0</revision>
+    <revision>0.3.0</revision>
 
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
 
     <liberty.version>26.0.0.5</liberty.version>
     <jakartaee.version>11.0.0</jakartaee.version>
@@ -70,8 +70,8 @@
     <picocli.version>4.7.7</picocli.version>
     <hikari.version>7.1.0</hikari.version>
     <jspecify.version>1.0.0</jspecify.version>
-    <embedded.postgres.version>18.6.0</embedded.postgres.version>
-    <earlier.postgres.version>17.11.0</earlier.postgres.version>
+    <embedded.postgres.version>18.7.0</embedded.postgres.version>
+    <earlier.postgres.version>17.12.0</earlier.postgres.version>
     <embedded.redis.version>0.9.1</embedded.redis.version>
 
     <junit.version>6.1.3</junit.version>

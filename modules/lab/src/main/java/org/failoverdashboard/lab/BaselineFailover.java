@@ -22,7 +22,7 @@ import org.postgresql.PGConnection;
  * PostgreSQL and the machine impose.
  */
 public final class BaselineFailover {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
   private final LabCluster cluster;
