@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.assertions.LocatorAssertions.HasCountOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,10 +49,12 @@ final class FirstScreenIT extends BrowserFaultTestBase {
 
     dashboardBrowser.open("/");
     assertThat(page.locator("#map canvas").first()).isVisible();
+    // The incidents of earlier tests keep their banners for two minutes.
+    assertThat(page.locator("article.incident"))
+        .hasCount(0, new HasCountOptions().setTimeout(180_000));
     dashboardBrowser.assertOnFirstScreen("healthy-overview", "#headline", "#clusters tr");
     assertThat(page.locator("#filter")).isHidden();
     assertThat(page.locator(".comb-card")).isHidden();
-    // Earlier tests may have left the banners of their incidents.
     assertThat(
             (Integer)
                 page.evaluate(
