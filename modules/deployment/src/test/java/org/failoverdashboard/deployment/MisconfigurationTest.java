@@ -204,9 +204,9 @@ final class MisconfigurationTest {
     JsonNode file =
         Manifests.parse(Files.readString(CONTAINERS.resolve("compose.yaml"))).getFirst();
     return elements(file.path("services"))
-        .filter(service -> service.path("<<").asText().equals("program"))
+        .filter(service -> service.path("<<").asText().equals("dashboard"))
         .map(service ->
-            (JsonNode) file.withObject("x-program").deepCopy().setAll((ObjectNode) service))
+            (JsonNode) file.withObject("x-dashboard").deepCopy().setAll((ObjectNode) service))
         .toList();
   }
 
