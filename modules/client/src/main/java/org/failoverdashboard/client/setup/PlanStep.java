@@ -3,6 +3,9 @@ package org.failoverdashboard.client.setup;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
@@ -14,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 public record PlanStep(String title, List<String> details, Runnable action) {
+  /** A request to the instance cannot be interrupted. */
+  private static final long STOP_TIMEOUT_SECONDS = 10;
+
   public void apply(ClientSession session) {
     session.printMessage("==> " + title);
     try {
@@ -33,14 +39,39 @@ public record PlanStep(String title, List<String> details, Runnable action) {
    */
   public static void applyAll(
       ClientSession session, List<PlanStep> steps, Supplier<String> protection) {
-    Thread onSignal = new Thread(() -> session.terminal().printError(protection.get()));
+    Thread worker = Thread.currentThread();
+    CountDownLatch stopped = new CountDownLatch(1);
+    Thread onSignal =
+        new Thread(() -> {
+          // The JVM lets other threads run during a shutdown. A further step would outdate the
+          // report.
+          stop(worker, stopped);
+          session.terminal().printError(protection.get());
+        });
     Runtime.getRuntime().addShutdownHook(onSignal);
     try {
-      steps.forEach(step -> step.apply(session));
+      for (PlanStep step : steps) {
+        if (!worker.isInterrupted()) {
+          step.apply(session);
+        }
+      }
     } catch (ClientException e) {
-      throw new ClientException(e.status(), e.getMessage() + "\n" + protection.get(), e);
+      throw worker.isInterrupted()
+          ? e
+          : new ClientException(e.status(), e.getMessage() + "\n" + protection.get(), e);
     } finally {
+      stopped.countDown();
       removeHook(onSignal);
+    }
+  }
+
+  private static void stop(Thread worker, CountDownLatch stopped) {
+    worker.interrupt();
+    try {
+      // After the timeout, the worker still starts no further step.
+      boolean _ = stopped.await(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -48,7 +79,8 @@ public record PlanStep(String title, List<String> details, Runnable action) {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException _) {
-      // The signal has already started the hook.
+      // A signal has started the hook. Its report must be the last output, so wait for the exit.
+      new Semaphore(0).acquireUninterruptibly();
     }
   }
 
