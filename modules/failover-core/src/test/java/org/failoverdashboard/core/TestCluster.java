@@ -443,6 +443,16 @@ public final class TestCluster {
         answer -> answer.senders = sender(standby, syncState, new Lsn(position)));
   }
 
+  /** The synchronous standby has confirmed less than the primary's position. */
+  public TestCluster sendsWithLag(String name, long position, String standby, long flushed) {
+    return responds(
+        name,
+        false,
+        1,
+        position,
+        answer -> answer.senders = sender(standby, "quorum", new Lsn(flushed)));
+  }
+
   /** That standby streamed from it a second ago; it has not answered since. */
   public TestCluster previouslySentTo(String name, String standby) {
     Answer before = new Answer(false, 1, new Lsn(1000));

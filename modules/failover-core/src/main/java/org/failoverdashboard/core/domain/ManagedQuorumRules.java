@@ -118,7 +118,8 @@ public final class ManagedQuorumRules {
         primary.synchronousSenders().stream()
             .anyMatch(
                 it -> listedNames.contains(it.name()) && it.flushed().compareTo(changedAt) >= 0);
-    return caughtUp
+    // A failover is refused until the probes have also seen the standbys catch up.
+    return caughtUp && primary.waitsSince() == null
         ? Optional.of(nextQuorum(cluster, primary, listedNames, true))
         : Optional.empty();
   }
