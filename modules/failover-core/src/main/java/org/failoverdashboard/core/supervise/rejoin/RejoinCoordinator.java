@@ -184,8 +184,17 @@ public final class RejoinCoordinator {
       List<RejoinCandidate> candidates, ClusterObservations observations) {
     return candidates.stream()
         .filter(rejoinCandidate -> belongsTo(rejoinCandidate, observations.cluster()))
+        .filter(rejoinCandidate -> !hasRejoined(rejoinCandidate, observations))
         .map(RejoinCandidate::node)
         .collect(toUnmodifiableSet());
+  }
+
+  /** Whether only the record of the rejoin is missing. */
+  private static boolean hasRejoined(RejoinCandidate candidate, ClusterObservations observations) {
+    NodeObservations node = observations.node(candidate.node()).orElse(null);
+    return node != null
+        && !candidate.awaited()
+        && observations.primary().filter(primary -> isStreaming(node, primary)).isPresent();
   }
 
   /**

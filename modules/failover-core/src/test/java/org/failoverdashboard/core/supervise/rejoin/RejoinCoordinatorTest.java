@@ -163,6 +163,20 @@ class RejoinCoordinatorTest {
     assertThat(fixture.replacedNodes).containsExactly(fixture.testCluster.node("alpha").id());
   }
 
+  /**
+   * After a switchover, the node can stream before the first check. It must not block a restart.
+   */
+  @Test
+  void formerPrimaryThatAlreadyStreamsIsNotShownAsAwaitingARejoin() throws FailoverLogException {
+    fixture.testCluster = failedOver().streams("alpha", 1100, 2, "beta");
+    addRejoinCandidate(false);
+
+    rejoinCoordinator.reconcile();
+
+    assertThat(fixture.eventTypes()).containsExactly("incident.rejoined");
+    assertThat(fixture.replacedNodes).isEmpty();
+  }
+
   static Stream<Arguments> skipCases() {
     return Stream.of(
         Arguments.of("it takes writes", failedOver().writes("alpha", 1000)),
