@@ -17,7 +17,11 @@ run() {
   for group in "$(findmnt -nt cgroup2 -o TARGET | head -n 1)$(sed -n 's/^0:://p' /proc/self/cgroup)" \
     $(sed -n 's|^[0-9]*:name=systemd:|/sys/fs/cgroup/systemd|p' /proc/self/cgroup); do
     group+=/failover-test-host$1
-    [ ! -d "$group" ] || find "$group" -depth -type d -delete
+    # The killed processes of the previous test may not have left the group yet.
+    for _ in {1..100}; do
+      [ -d "$group" ] || break
+      find "$group" -depth -type d -delete || sleep 0.2
+    done
     mkdir "$group"
     echo $$ >"$group/cgroup.procs"
   done
