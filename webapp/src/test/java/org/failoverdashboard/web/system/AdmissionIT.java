@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.inventory.Credentials;
@@ -20,8 +25,15 @@ final class AdmissionIT extends UnchangedInventory {
     LabNode node = system.orders().nodes().getFirst();
     int httpPort = system.dashboard().program().uri().getPort();
     assertRefused(nodeJson("db9.invalid", 5432, credentials), "host", "does not resolve");
-    assertRefused(
-        nodeJson("127.0.0.1", httpPort, credentials), "port", "not respond as a PostgreSQL server");
+    // A web server waits silently for a request line, which looks like a busy PostgreSQL server.
+    assertRefused(nodeJson("127.0.0.1", httpPort, credentials), "host", "the address and the port");
+    try (ServerSocket mailServer = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+      Thread.ofVirtual().start(() -> greetClients(mailServer));
+      assertRefused(
+          nodeJson("127.0.0.1", mailServer.getLocalPort(), credentials),
+          "port",
+          "not respond as a PostgreSQL server");
+    }
     assertRefused(nodeJson("127.0.0.1", 1, credentials), "port", "refused");
     Credentials wrongCredentials =
         new Credentials(credentials.user(), "wrong", credentials.database());
@@ -32,6 +44,17 @@ final class AdmissionIT extends UnchangedInventory {
     try (FakePostgres12 oldServer = new FakePostgres12()) {
       assertRefused(
           nodeJson("127.0.0.1", oldServer.port(), credentials), "host", "PostgreSQL 12.22");
+    }
+  }
+
+  private static void greetClients(ServerSocket server) {
+    while (!server.isClosed()) {
+      try (Socket client = server.accept()) {
+        client.getOutputStream().write("220 ready\r\n".getBytes(StandardCharsets.US_ASCII));
+        client.getInputStream().transferTo(OutputStream.nullOutputStream());
+      } catch (IOException _) {
+        // The client has disconnected, or the test has closed the server.
+      }
     }
   }
 
