@@ -193,7 +193,14 @@ final class DashboardBrowser implements AutoCloseable {
 
   /** Whether the page is wider than the window. */
   boolean scrollsHorizontally() {
-    return (Boolean) page.evaluate("document.documentElement.scrollWidth > window.innerWidth");
+    // After a resize, a chart keeps its old width until it is drawn again.
+    for (int attempt = 0; attempt < 20; attempt++) {
+      if (!(Boolean) page.evaluate("document.documentElement.scrollWidth > window.innerWidth")) {
+        return false;
+      }
+      page.waitForTimeout(100);
+    }
+    return true;
   }
 
   void screenshot(String name) {

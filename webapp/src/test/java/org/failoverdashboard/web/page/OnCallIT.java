@@ -96,7 +96,7 @@ final class OnCallIT extends BrowserFaultTestBase {
       assertThat(dialog("switchover")).containsText("Start " + standbys.getFirst().name());
       dialog("switchover").locator("[data-do=commit-alone]").click();
       Locator dialog = dialog("commit-alone");
-      assertThat(dialog).containsText("are lost if it fails before a standby is streaming again");
+      assertThat(dialog).containsText("before a standby catches up, those commits are lost");
       dialog.locator("[name=reason]").fill("shops have to sell");
       assertVisibleAtAllWidths("on-call-alone", dialog.locator("[data-do=order]"));
       dialog.locator("[data-do=order]").click();
