@@ -68,6 +68,9 @@ class NetworkPartitionIT {
 
   @Test
   void scenario6_keepsPrimaryWithoutStandbysAndReportsStalledCommits(FaultLab lab) {
+    // Here only the probes keep the primary, so a pause of the test machine must not exceed their
+    // limit.
+    lab.policy(Policies.withFields(Policies.withShortDelays(), "silence_limit_ms", 3_000));
     LabNode primary = lab.primary();
 
     lab.setReplicationFault(primary, LinkFault.CUT);
