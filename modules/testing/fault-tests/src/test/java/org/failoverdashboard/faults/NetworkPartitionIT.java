@@ -68,8 +68,7 @@ class NetworkPartitionIT {
 
   @Test
   void scenario6_keepsPrimaryWithoutStandbysAndReportsStalledCommits(FaultLab lab) {
-    // Here only the probes keep the primary, so a pause of the test machine must not exceed their
-    // limit.
+    // With the lab's 500 ms, a short pause of the test machine would cause a correct failover.
     lab.policy(Policies.withFields(Policies.withShortDelays(), "silence_limit_ms", 3_000));
     LabNode primary = lab.primary();
 
@@ -81,7 +80,7 @@ class NetworkPartitionIT {
             lab.instances().stream()
                 .allMatch(inProcessInstance ->
                     inProcessInstance.diagnosisKind() == Kind.COMMITS_STALLED));
-    lab.assertNoFailoverFor(Duration.ofSeconds(3));
+    lab.assertNoFailoverFor(Duration.ofSeconds(6));
     assertThat(lab.emittedEvents("cluster.commits_stalled")).isNotEmpty();
     lab.setReplicationFault(primary, LinkFault.NONE);
     lab.awaitWrite();
