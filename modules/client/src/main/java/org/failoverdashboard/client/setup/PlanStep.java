@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 public record PlanStep(String title, List<String> details, Runnable action) {
-  /** A request to the instance cannot be interrupted. */
+  /** Limits the wait for the current step, because an HTTP request ignores an interrupt. */
   private static final long STOP_TIMEOUT_SECONDS = 10;
 
   public void apply(ClientSession session) {

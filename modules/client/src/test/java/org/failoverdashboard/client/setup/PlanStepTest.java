@@ -40,7 +40,7 @@ class PlanStepTest {
     }
   }
 
-  /** The first step ends while the hosts would still be asked for the protection. */
+  /** The report takes longer than the first step, which leaves time for a second step to start. */
   static final class Move {
     private Move() {}
 
