@@ -13,7 +13,8 @@ public enum ReleaseFixture {
   SECOND("e3d2d028"),
   THIRD("903823a6"),
   FOURTH("87502c18"),
-  FIFTH("103d512a");
+  FIFTH("103d512a"),
+  SIXTH("f43395ed8");
 
   private final String commit;
 

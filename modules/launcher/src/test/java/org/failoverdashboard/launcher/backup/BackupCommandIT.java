@@ -390,7 +390,7 @@ class BackupCommandIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"87f18fa", "e3d2d028", "903823a6", "87502c18", "103d512a"})
+  @ValueSource(strings = {"87f18fa", "e3d2d028", "903823a6", "87502c18", "103d512a", "f43395ed8"})
   void restoresAndMigratesABackupOfAnEarlierRelease(String release) throws Exception {
     Path repositoryRoot = Path.of(System.getProperty("failover.repository", "../.."));
     Path earlierBackup =
