@@ -95,6 +95,16 @@ public final class ServerStates {
       List<Sender> senders,
       @Nullable ReplayProgress replayProgress,
       @Nullable List<String> exemptions) {
+    return copyWith(state, receiverName, senders, replayProgress, exemptions, state.startedAt());
+  }
+
+  /** All other states share one start time, and so describe one server. */
+  public static ServerState otherServer(ServerState state) {
+    return copyWith(state, null, state.senders(), null, null, state.startedAt().plusSeconds(1));
+  }
+
+  private static ServerState copyWith(ServerState state, @Nullable String receiverName, List<Sender> senders,
+      @Nullable ReplayProgress replayProgress, @Nullable List<String> exemptions, Instant startedAt) {
     return new ServerState(
         state.inRecovery(),
         state.timeline(),
@@ -109,8 +119,7 @@ public final class ServerStates {
         state.hasUpstream(),
         state.systemIdentifier(),
         state.versionNumber(),
-        state.serverClock(),
-        state.startedAt(),
+        state.serverClock(), startedAt,
         state.roundTrip(),
         receiverName,
         replayProgress,

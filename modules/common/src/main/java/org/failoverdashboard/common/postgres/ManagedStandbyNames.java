@@ -1,6 +1,7 @@
 package org.failoverdashboard.common.postgres;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -13,6 +14,9 @@ import java.util.stream.Stream;
  */
 public final class ManagedStandbyNames {
   public static final String MARKER = "failover-dashboard: managed";
+
+  /** Begins the value on a fenced or quiesced primary. */
+  public static final String FENCE_PREFIX = "\"failover-dashboard: nobody, ";
 
   /** The {@code application_name} of a session that changes the list. */
   public static final String WRITER_APPLICATION_NAME = "failover-dashboard-sync";
@@ -28,6 +32,8 @@ public final class ManagedStandbyNames {
   private static final Pattern SETTING_PATTERN =
       Pattern.compile("ANY 1 \\((?:\"[^\"]+\", )*\"" + MARKER + "\"\\)");
 
+  private static final Pattern NAME_PATTERN = Pattern.compile("\"([^\"]+)\"");
+
   private ManagedStandbyNames() {}
 
   /** Returns the value for these standbys. Without any, it blocks all commits. */
@@ -38,6 +44,23 @@ public final class ManagedStandbyNames {
 
   public static boolean isManaged(String setting) {
     return SETTING_PATTERN.matcher(setting).matches();
+  }
+
+  /** Returns the standbys in a managed value; none for any other value. */
+  public static List<String> standbys(String setting) {
+    return isManaged(setting)
+        ? NAME_PATTERN
+            .matcher(setting)
+            .results()
+            .map(it -> it.group(1))
+            .filter(it -> !it.equals(MARKER))
+            .toList()
+        : List.of();
+  }
+
+  /** Whether the value is that of a fenced or quiesced primary. */
+  public static boolean isFence(String setting) {
+    return setting.startsWith(FENCE_PREFIX);
   }
 
   /** Whether the value is neither a user's list nor a fence. */

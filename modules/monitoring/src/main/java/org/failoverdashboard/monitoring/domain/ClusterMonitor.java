@@ -129,9 +129,10 @@ public final class ClusterMonitor {
   public void observed(Observation observation) {
     updateObservations(observations -> {
       if (!observation.node().equals(observations.cluster().primary())) {
-        ClusterObservations newObservations = observations.after(observation);
+        Observation screened = DuplicateNodeDetector.screen(observations, observation);
+        ClusterObservations newObservations = observations.after(screened);
         long atNanos = observation.atNanos();
-        lagTracker.recordStandby(newObservations, observation);
+        lagTracker.recordStandby(newObservations, screened);
         lag.recordStandby(
             newObservations, observation.node(), atNanos, lsn -> lagTracker.lagOf(lsn, atNanos));
         return newObservations;
@@ -139,7 +140,10 @@ public final class ClusterMonitor {
       long nowNanos = time.nanoTime();
       ClusterObservations newObservations =
           divergence.afterProbe(
-              verifier.afterProbe(observations, observation, nowNanos),
+              verifier.afterProbe(
+                  DuplicateNodeDetector.forgetDuplicates(observations, observation),
+                  observation,
+                  nowNanos),
               verifier::awaitsReplayOf,
               observation.atNanos(),
               nowNanos);

@@ -164,6 +164,9 @@ public final class WriteStallDetector {
     if (setting.needed() == 0) {
       return "standbys";
     }
+    if (setting.names().isEmpty()) {
+      return "a standby, but synchronous_standby_names lists none";
+    }
     String standbyNames = String.join(", ", setting.names());
     return setting.needed() + " of " + (standbyNames.equals("*") ? "all standbys" : standbyNames);
   }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.postgres.RecoveryConflicts;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
@@ -177,7 +178,7 @@ final class NodeProbe {
   private static boolean isReadOnly(Connection connection, ResultSet row) throws SQLException {
     boolean readOnlyByDefault = row.getBoolean(12);
     boolean inRecovery = row.getBoolean(1);
-    if (!readOnlyByDefault || inRecovery || ServerSettingsSql.isFence(row.getString(13))) {
+    if (!readOnlyByDefault || inRecovery || ManagedStandbyNames.isFence(row.getString(13))) {
       return readOnlyByDefault;
     }
     try (Statement statement = connection.createStatement();

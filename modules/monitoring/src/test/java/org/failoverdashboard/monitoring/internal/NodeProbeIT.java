@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.lab.LabCluster;
@@ -21,7 +22,6 @@ import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
-import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -176,7 +176,7 @@ final class NodeProbeIT {
       statement.execute(names + "'\"failover-dashboard: nobody, fenced\"'");
       statement.execute("select pg_reload_conf()");
       try {
-        while (!ServerSettingsSql.isFence(probe.read(connection).synchronousStandbyNames())) {
+        while (!ManagedStandbyNames.isFence(probe.read(connection).synchronousStandbyNames())) {
           TIME.sleep(Duration.ofMillis(10));
         }
         NodeProbe freshProbe = new NodeProbe(TIME);

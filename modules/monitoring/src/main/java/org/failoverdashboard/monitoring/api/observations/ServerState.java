@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Set;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
+import org.failoverdashboard.regions.api.postgres.ServerIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,6 +119,10 @@ public record ServerState(
         exempt,
         waitsSince,
         null);
+  }
+
+  public ServerIdentity identity() {
+    return new ServerIdentity(systemIdentifier, startedAt);
   }
 
   /** Returns the senders of the synchronous standbys that are streaming. */
@@ -252,8 +258,8 @@ public record ServerState(
             || !synchronousStandbyNames.equals(before.synchronousStandbyNames)
             || !synchronousCommit.equals(before.synchronousCommit);
     boolean fenced =
-        ServerSettingsSql.isFence(synchronousStandbyNames)
-            || (before != null && ServerSettingsSql.isFence(before.synchronousStandbyNames));
+        ManagedStandbyNames.isFence(synchronousStandbyNames)
+            || (before != null && ManagedStandbyNames.isFence(before.synchronousStandbyNames));
     Lsn previousLsn = before == null ? null : before.waitsSince;
     Lsn syncStartLsn = settingChanged && !fenced ? position : previousLsn;
     return syncStartLsn == null || areCommitsConfirmedUpTo(syncStartLsn) ? null : syncStartLsn;

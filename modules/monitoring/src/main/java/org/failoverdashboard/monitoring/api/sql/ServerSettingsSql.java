@@ -1,6 +1,7 @@
 package org.failoverdashboard.monitoring.api.sql;
 
 import java.util.List;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 
 /**
  * SQL fragments that read server-wide settings and their role and database overrides. {@code
@@ -24,12 +25,12 @@ public final class ServerSettingsSql {
   /** The placeholder for an unreadable {@code synchronous_commit}. */
   public static final String UNREADABLE_VALUE = "unread";
 
-  /** The prefix of {@code synchronous_standby_names} on a fenced server. */
-  private static final String FENCE_PREFIX = "\"failover-dashboard: nobody, ";
 
   /** Whether the server is fenced. Needs no privileges. */
   public static final String IS_FENCED_SQL =
-      "(current_setting('synchronous_standby_names') like '" + FENCE_PREFIX + "%')";
+      "(current_setting('synchronous_standby_names') like '"
+          + ManagedStandbyNames.FENCE_PREFIX
+          + "%')";
 
   /**
    * Selects the role and database overrides of read-only mode and synchronous commit: {@code owner}
@@ -170,11 +171,6 @@ public final class ServerSettingsSql {
       else 'nowhere' end\
     """
         .formatted(overriddenSql);
-  }
-
-  /** Whether this {@code synchronous_standby_names} value is a fence. */
-  public static boolean isFence(String synchronousStandbyNames) {
-    return synchronousStandbyNames.startsWith(FENCE_PREFIX);
   }
 
   private static String serverSettingSql(String name, String value, String defaultValue) {

@@ -37,7 +37,9 @@ public record RecoveryReading(
         server.receiver().view(),
         startup.isPaused(),
         startup.waitEvent(),
-        SimulatedProbeRow.START_TIME.plusNanos(server.startedAt()));
+        // No two real servers start at the same instant, and monitoring identifies them by it.
+        SimulatedProbeRow.START_TIME.plusNanos(
+            server.startedAt() - (server.name().hashCode() & 0xFFFF)));
   }
 
   public Lsn walEnd() {
