@@ -12,6 +12,7 @@ import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
+import org.failoverdashboard.regions.api.postgres.SynchronousListRule;
 
 /**
  * The rules of managed synchronous replication, as pure functions.
@@ -66,6 +67,25 @@ public final class ManagedQuorumRules {
     }
     List<String> keptNames = parseNames(current).stream().filter(eligibleNames::contains).toList();
     return ManagedStandbyNames.of(keptNames.isEmpty() ? eligibleNames : keptNames);
+  }
+
+  /**
+   * Returns the target, or the primary's present setting if the target would stop its commits. The
+   * inventory may have been changed while the primary could not be checked.
+   */
+  public static String withoutStoppingCommits(ServerState primary, String target) {
+    String current = primary.synchronousStandbyNames();
+    List<String> streaming =
+        primary.senders().stream()
+            .filter(it -> it.state().equals("streaming"))
+            .map(ServerState.Sender::name)
+            .toList();
+    List<String> standbys = parseNames(target);
+    boolean harmful =
+        !target.isBlank()
+            && (standbys.isEmpty()
+                || SynchronousListRule.stopsCommits(parseNames(current), standbys, streaming));
+    return harmful ? current : target;
   }
 
   /** A listed standby in maintenance prevents a lossless failover, so it is the last resort. */

@@ -122,8 +122,10 @@ final class SynchronousStandbyManager {
         hysteresis.update(
             observations, state, availableStandbys(observations, state, probedNanos), probedNanos);
     String target =
-        ManagedQuorumRules.target(
-            cluster, primary.node(), current, standbys.available(), standbys.lagging());
+        ManagedQuorumRules.withoutStoppingCommits(
+            state,
+            ManagedQuorumRules.target(
+                cluster, primary.node(), current, standbys.available(), standbys.lagging()));
     if (target.equals(current) && ManagedQuorumRules.isSettled(cluster, state)) {
       if (replayWaits.needsSample(context.time().nanoTime())) {
         start(observed, primary.node(), () -> sampleWaitingCommits(primary.node(), state));
@@ -274,9 +276,7 @@ final class SynchronousStandbyManager {
       return primary.name() + " acknowledges commits alone, because no standby is available";
     }
     List<String> names = SynchronousSetting.of(setting).names();
-    return "commits on %s wait for %s"
-        .formatted(
-            primary.name(), names.isEmpty() ? "a standby to be added" : String.join(" or ", names));
+    return "commits on %s wait for %s".formatted(primary.name(), String.join(" or ", names));
   }
 
   private static void recordQuorum(

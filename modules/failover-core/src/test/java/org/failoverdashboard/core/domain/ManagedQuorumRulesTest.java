@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.TestCluster;
@@ -25,6 +26,25 @@ class ManagedQuorumRulesTest {
 
     cluster.sendsWithLag("alpha", 1300, "beta", 1250);
     assertThat(afterChangeAt(1100)).map(SynchronousQuorum::standbys).contains(List.of("beta"));
+  }
+
+  @Test
+  void listThatConfirmsCommitsIsNotReplacedByOneThatCannot() {
+    String current = ManagedStandbyNames.of(List.of("beta"));
+String streaming = ManagedStandbyNames.of(List.of("beta", "gamma"));
+    cluster.standbyNames(current);
+    cluster.sendsWithLag("alpha", 1200, "beta", 1200);
+    ServerState primary =
+        cluster.observations().primary().flatMap(NodeObservations::current).orElseThrow();
+
+    assertThat(
+            Stream.of(
+                ManagedStandbyNames.of(List.of()),
+                ManagedStandbyNames.of(List.of("renamed")),
+                streaming,
+                ""))
+        .map(target -> ManagedQuorumRules.withoutStoppingCommits(primary, target))
+        .containsExactly(current, current, streaming, "");
   }
 
   private Optional<SynchronousQuorum> afterChangeAt(long position) {
