@@ -99,9 +99,19 @@ public final class ApiClient {
 
   /** Changes some fields of a resource. Fails if another user changes it meanwhile. */
   public JsonNode update(String path, ObjectNode fields) {
+    return update(path, fields, "");
+  }
+
+  /** Returns the plan of an {@link #update} to an inventory object, and changes nothing. */
+  public JsonNode planUpdate(String path, ObjectNode fields) {
+    return update(path, fields, "?dry_run=true");
+  }
+
+  private JsonNode update(String path, ObjectNode fields, String query) {
     Reply current = sendGet(path, JSON_MEDIA_TYPE);
     JsonNode updated = ((ObjectNode) parseJson(requireSuccess(current))).setAll(fields);
-    return write("PUT", path, JSON_MEDIA_TYPE, updated.toString().getBytes(UTF_8), current.etag());
+    return write(
+        "PUT", path + query, JSON_MEDIA_TYPE, updated.toString().getBytes(UTF_8), current.etag());
   }
 
   public JsonNode post(String path, JsonNode body) {

@@ -54,17 +54,24 @@ public class ClustersResource {
   @Operation(
       summary = "Create a cluster with its nodes",
       description = "Tests the connection to each server first, unless check=false.")
+  @APIResponse(responseCode = "200", description = "The plan of a dry run")
   @APIResponse(
       responseCode = "201",
       description = "Created; Location contains the URL and ETag the version")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(
-      @QueryParam("check") @DefaultValue("true") boolean checkServers, ClusterForm form) {
-    requestHandler.write(
-        new InventoryEdit.CreateCluster(InventoryRequestHandler.requireBody(form)), checkServers);
+      @BeanParam EditQuery query,
+      @QueryParam("check") @DefaultValue("true") boolean checkServers,
+      ClusterForm form) {
+    InventoryEdit edit = new InventoryEdit.CreateCluster(InventoryRequestHandler.requireBody(form));
     String name = String.valueOf(form.name());
-    return EntityTags.created(
-        uri.getAbsolutePathBuilder().path(name).build(), requestHandler.cluster(name));
+    return requestHandler.respond(
+        edit,
+        query,
+        checkServers,
+        () ->
+            EntityTags.created(
+                uri.getAbsolutePathBuilder().path(name).build(), requestHandler.cluster(name)));
   }
 
   @GET
@@ -84,24 +91,36 @@ public class ClustersResource {
   @APIResponse(responseCode = "200", description = "The updated cluster")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response replace(
+      @BeanParam EditQuery query,
       @PathParam("name") String name,
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,
       @QueryParam("check") @DefaultValue("true") boolean checkServers,
       ClusterForm form) {
     long expectedVersion = EntityTags.parseIfMatch(ifMatch);
-    requestHandler.write(
+    return requestHandler.respond(
         new InventoryEdit.ReplaceCluster(
             name, expectedVersion, InventoryRequestHandler.requireBody(form)),
-        checkServers);
-    return EntityTags.ok(requestHandler.cluster(name));
+        query,
+        checkServers,
+        () -> EntityTags.ok(requestHandler.cluster(name)));
   }
 
   @DELETE
   @Path("clusters/{name}")
-  @Operation(summary = "Remove a cluster from monitoring; its servers are not changed")
+  @Operation(
+      summary = "Remove a cluster from monitoring",
+      description =
+          "Removes the managed synchronous_standby_names and the slot copies from its servers.")
+  @APIResponse(responseCode = "200", description = "The plan of a dry run")
   @APIResponse(responseCode = "204", description = "Deleted")
-  public void delete(
-      @PathParam("name") String name, @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch) {
-    requestHandler.write(new InventoryEdit.DeleteCluster(name, EntityTags.parseIfMatch(ifMatch)));
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public Response delete(
+      @BeanParam EditQuery query,
+      @PathParam("name") String name,
+      @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch) {
+    return requestHandler.respond(
+        new InventoryEdit.DeleteCluster(name, EntityTags.parseIfMatch(ifMatch)),
+        query,
+        () -> Response.noContent().build());
   }
 }

@@ -20,7 +20,9 @@ import org.failoverdashboard.regions.api.edits.ClusterDiscovery.DiscoveredCluste
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.InventoryEditor.Options;
 import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.edits.ServerCheck;
 import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +60,9 @@ public class DiscoveryResource {
     DiscoveredCluster discovered = discovery.discover(InventoryRequestHandler.requireBody(form));
     boolean create = Boolean.FALSE.equals(form.dryRun());
     if (create) {
-      requestHandler.write(new InventoryEdit.CreateCluster(discovered.cluster()), true);
+      requestHandler.apply(
+          new InventoryEdit.CreateCluster(discovered.cluster()),
+          new Options(false, ServerCheck.REQUIRED));
     }
     return new Answer(
         create, withoutPasswords(discovered.cluster()), discovered.complete(), discovered.notes());

@@ -3,15 +3,18 @@ package org.failoverdashboard.web.inventory;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.NotFoundException;
+import jakarta.ws.rs.core.Response;
 import java.util.List;
+import java.util.function.Supplier;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
-import org.failoverdashboard.regions.api.edits.InventoryChange;
+import org.failoverdashboard.regions.api.edits.EditPlan;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.Options;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
+import org.failoverdashboard.regions.api.edits.ServerCheck;
 import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.VisibleRegions;
@@ -38,18 +41,25 @@ public class InventoryRequestHandler {
         .toList();
   }
 
-  public List<InventoryChange> apply(InventoryEdit edit, Options options) {
+  public EditPlan apply(InventoryEdit edit, Options options) {
     return editor.edit(edit, options, caller.actor());
   }
 
-  /** Writes without asking any server. */
-  void write(InventoryEdit edit) {
-    apply(edit, new Options(false, false));
+  /** Like the other form, for an edit that adds no node. */
+  Response respond(InventoryEdit edit, EditQuery query, Supplier<Response> saved) {
+    return respond(edit, query, false, saved);
   }
 
-  /** Asks the servers that are new first, if wanted; then writes. */
-  void write(InventoryEdit edit, boolean checkServers) {
-    apply(edit, new Options(false, checkServers));
+  /**
+   * Returns the plan for a dry run, and otherwise saves the edit.
+   *
+   * @param check whether the servers of new nodes must respond; otherwise they are not contacted
+   */
+  Response respond(InventoryEdit edit, EditQuery query, boolean check, Supplier<Response> saved) {
+    EditPlan plan = apply(edit, new Options(query.dryRun, ServerCheck.of(check)));
+    return query.dryRun
+        ? Response.ok(InventoryResource.Imported.of(true, plan)).build()
+        : saved.get();
   }
 
   VersionedForm<RegionForm> region(String code) {

@@ -18,11 +18,14 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.alerting.api.AlertingForm;
 import org.failoverdashboard.alerting.api.ChannelService;
 import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.regions.api.edits.EditPlan;
+import org.failoverdashboard.regions.api.edits.EditPlan.Effect;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.Options;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.MinimalInventory;
+import org.failoverdashboard.regions.api.edits.ServerCheck;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.VisibleRegions;
 import org.failoverdashboard.web.table.CsvServerList;
@@ -36,8 +39,12 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "Inventory")
 @ApplicationScoped
 public class InventoryResource {
-  /** What an import did, or would do. */
-  public record Imported(boolean dryRun, List<InventoryChange> changes) {}
+  /** What an import did, or what any edit would do. */
+  public record Imported(boolean dryRun, List<InventoryChange> changes, List<Effect> effects) {
+    static Imported of(boolean dryRun, EditPlan plan) {
+      return new Imported(dryRun, plan.changes(), plan.effects());
+    }
+  }
 
   @Inject private InventoryEditor editor;
   @Inject private InventoryRequestHandler requestHandler;
@@ -88,7 +95,7 @@ public class InventoryResource {
       summary = "Import a full or partial inventory atomically",
       description =
           "Objects that are not in the document are kept, unless prune=true. The import"
-              + " is idempotent. Omitted paused and maintenance fields keep their values. A field"
+              + " is idempotent. It keeps omitted safeguards, and ends no pause or maintenance. A field"
               + " that returns to its default because it is omitted is reported with reset=true."
               + " Send a server list from a spreadsheet as text/csv.")
   @APIResponse(responseCode = "200", description = "The result for each object")
@@ -103,13 +110,16 @@ public class InventoryResource {
           @QueryParam("prune")
           @DefaultValue("false")
           boolean prune,
-      @Parameter(description = "Test the connection to each new server first")
+      @Parameter(
+              description =
+                  "true: each new server must respond. false: new servers are not contacted. By default, those that respond are checked")
           @QueryParam("check")
-          @DefaultValue("false")
-          boolean check,
+          @Nullable Boolean check,
       ConfigurationDocument document) {
     return importDocument(
-        InventoryRequestHandler.requireBody(document), prune, new Options(dryRun, check));
+        InventoryRequestHandler.requireBody(document),
+        prune,
+        new Options(dryRun, ServerCheck.of(check)));
   }
 
   @POST
@@ -120,16 +130,18 @@ public class InventoryResource {
   public Imported takeTable(
       @QueryParam("dry_run") @DefaultValue("false") boolean dryRun,
       @QueryParam("prune") @DefaultValue("false") boolean prune,
-      @QueryParam("check") @DefaultValue("false") boolean checkServers,
+      @QueryParam("check") @Nullable Boolean check,
       CsvServerList table) {
     InventoryForm form = InventoryRequestHandler.requireBody(table).mergeInto(editor.export());
     return table.withLineNumbers(() ->
         importDocument(
-            ConfigurationDocument.of(form, null), prune, new Options(dryRun, checkServers)));
+            ConfigurationDocument.of(form, null),
+            prune,
+            new Options(dryRun, ServerCheck.of(check))));
   }
 
   private Imported importDocument(ConfigurationDocument document, boolean prune, Options options) {
-    return new Imported(
+    return Imported.of(
         options.dryRun(), requestHandler.apply(document.toEdit(prune, channelService), options));
   }
 }

@@ -53,20 +53,27 @@ public class NodesResource {
   @Operation(
       summary = "Add a node to a cluster",
       description = "Tests the connection to the server first, unless check=false.")
+  @APIResponse(responseCode = "200", description = "The plan of a dry run")
   @APIResponse(
       responseCode = "201",
       description = "Created; Location contains the URL and ETag the version")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(
+      @BeanParam EditQuery query,
       @PathParam("cluster") String cluster,
       @QueryParam("check") @DefaultValue("true") boolean checkServers,
       NodeForm form) {
-    requestHandler.write(
-        new InventoryEdit.CreateNode(cluster, InventoryRequestHandler.requireBody(form)),
-        checkServers);
+    InventoryEdit edit =
+        new InventoryEdit.CreateNode(cluster, InventoryRequestHandler.requireBody(form));
     String name = String.valueOf(form.name());
-    return EntityTags.created(
-        uri.getAbsolutePathBuilder().path(name).build(), requestHandler.node(cluster, name));
+    return requestHandler.respond(
+        edit,
+        query,
+        checkServers,
+        () ->
+            EntityTags.created(
+                uri.getAbsolutePathBuilder().path(name).build(),
+                requestHandler.node(cluster, name)));
   }
 
   @GET
@@ -82,34 +89,43 @@ public class NodesResource {
   @Operation(
       summary = "Replace a node; requires its ETag in If-Match",
       description =
-          "Tests changed connection settings first, unless check=false. If the password"
-              + " is omitted, the stored password is kept.")
+          "Tests changed connection settings first. With check=false, they may fail for a standby in"
+              + " maintenance, or if no node responds. An omitted password, promotion or maintenance is kept.")
   @APIResponse(responseCode = "200", description = "The updated node")
+  @APIResponse(responseCode = "409", ref = "Problem")
   public Response replace(
+      @BeanParam EditQuery query,
       @PathParam("cluster") String cluster,
       @PathParam("node") String node,
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,
       @QueryParam("check") @DefaultValue("true") boolean checkServers,
       NodeForm form) {
     long expectedVersion = EntityTags.parseIfMatch(ifMatch);
-    requestHandler.write(
+    return requestHandler.respond(
         new InventoryEdit.ReplaceNode(
             cluster, node, expectedVersion, InventoryRequestHandler.requireBody(form)),
-        checkServers);
-    return EntityTags.ok(requestHandler.node(cluster, node));
+        query,
+        checkServers,
+        () -> EntityTags.ok(requestHandler.node(cluster, node)));
   }
 
   @DELETE
   @Path("clusters/{cluster}/nodes/{node}")
   @Operation(
-      summary = "Remove a node other than the primary from monitoring; its server is not changed")
+      summary = "Remove a node other than the primary from monitoring",
+      description =
+          "Removes the managed synchronous_standby_names and the slot copies from its server.")
+  @APIResponse(responseCode = "200", description = "The plan of a dry run")
   @APIResponse(responseCode = "204", description = "Deleted")
   @APIResponse(responseCode = "409", ref = "Problem")
-  public void delete(
+  public Response delete(
+      @BeanParam EditQuery query,
       @PathParam("cluster") String cluster,
       @PathParam("node") String node,
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch) {
-    requestHandler.write(
-        new InventoryEdit.DeleteNode(cluster, node, EntityTags.parseIfMatch(ifMatch)));
+    return requestHandler.respond(
+        new InventoryEdit.DeleteNode(cluster, node, EntityTags.parseIfMatch(ifMatch)),
+        query,
+        () -> Response.noContent().build());
   }
 }

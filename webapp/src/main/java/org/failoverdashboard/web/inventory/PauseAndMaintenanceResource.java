@@ -2,6 +2,7 @@ package org.failoverdashboard.web.inventory;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
@@ -65,11 +66,13 @@ public class PauseAndMaintenanceResource {
               + " again to change the time.")
   @APIResponse(responseCode = "200", description = "The paused cluster")
   @APIResponse(responseCode = "409", ref = "Problem")
-  public Response pause(@PathParam("cluster") String cluster, @Nullable PauseForm form) {
+  public Response pause(
+      @BeanParam EditQuery query, @PathParam("cluster") String cluster, @Nullable PauseForm form) {
     PauseForm body = form == null ? new PauseForm(null, null) : form;
-    requestHandler.write(
-        new InventoryEdit.Pause(cluster, true, body.reason(), parseEndTime(body.until())));
-    return EntityTags.ok(requestHandler.cluster(cluster));
+    return requestHandler.respond(
+        new InventoryEdit.Pause(cluster, true, body.reason(), parseEndTime(body.until())),
+        query,
+        () -> EntityTags.ok(requestHandler.cluster(cluster)));
   }
 
   @POST
@@ -77,9 +80,12 @@ public class PauseAndMaintenanceResource {
   @Operation(summary = "Resume automatic actions on a cluster")
   @APIResponse(responseCode = "200", description = "The resumed cluster")
   @APIResponse(responseCode = "409", ref = "Problem")
-  public Response resume(@PathParam("cluster") String cluster, @Nullable ReasonForm form) {
-    requestHandler.write(new InventoryEdit.Pause(cluster, false, ReasonForm.given(form)));
-    return EntityTags.ok(requestHandler.cluster(cluster));
+  public Response resume(
+      @BeanParam EditQuery query, @PathParam("cluster") String cluster, @Nullable ReasonForm form) {
+    return requestHandler.respond(
+        new InventoryEdit.Pause(cluster, false, ReasonForm.given(form)),
+        query,
+        () -> EntityTags.ok(requestHandler.cluster(cluster)));
   }
 
   @GET
@@ -115,6 +121,7 @@ public class PauseAndMaintenanceResource {
               + " primary is not fenced or rejoined.")
   @APIResponse(responseCode = "200", description = "The updated node")
   public Response maintenance(
+      @BeanParam EditQuery query,
       @PathParam("cluster") String cluster,
       @PathParam("node") String node,
       @Nullable MaintenanceForm form) {
@@ -123,9 +130,10 @@ public class PauseAndMaintenanceResource {
       throw new InvalidInputException(
           "on", "is required: true to start maintenance, false to end it");
     }
-    requestHandler.write(
+    return requestHandler.respond(
         new InventoryEdit.Maintenance(
-            cluster, node, body.on(), body.reason(), parseEndTime(body.until())));
-    return EntityTags.ok(requestHandler.node(cluster, node));
+            cluster, node, body.on(), body.reason(), parseEndTime(body.until())),
+        query,
+        () -> EntityTags.ok(requestHandler.node(cluster, node)));
   }
 }

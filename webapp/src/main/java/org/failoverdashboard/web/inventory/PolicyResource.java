@@ -2,6 +2,7 @@ package org.failoverdashboard.web.inventory;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.HeaderParam;
@@ -42,16 +43,20 @@ public class PolicyResource {
   @Path("clusters/{cluster}/policy")
   @Operation(
       summary = "Replace the policy of a cluster; requires its ETag in If-Match",
-      description = "Omitted fields are reset to their defaults. Durations are in milliseconds.")
+      description =
+          "Omitted fields are reset to their defaults, except the safeguards that an import keeps too. Durations are in milliseconds.")
   @APIResponse(responseCode = "200", description = "The updated policy")
+  @APIResponse(responseCode = "409", ref = "Problem")
   public Response replace(
+      @BeanParam EditQuery query,
       @PathParam("cluster") String cluster,
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,
       PolicyForm form) {
-    requestHandler.write(
+    return requestHandler.respond(
         new InventoryEdit.ReplacePolicy(
-            cluster, EntityTags.parseIfMatch(ifMatch), InventoryRequestHandler.requireBody(form)));
-    return toResponse(requestHandler.cluster(cluster));
+            cluster, EntityTags.parseIfMatch(ifMatch), InventoryRequestHandler.requireBody(form)),
+        query,
+        () -> toResponse(requestHandler.cluster(cluster)));
   }
 
   private static Response toResponse(VersionedForm<ClusterForm> cluster) {

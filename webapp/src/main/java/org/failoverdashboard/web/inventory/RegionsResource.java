@@ -49,15 +49,21 @@ public class RegionsResource {
   @POST
   @Path("regions")
   @Operation(summary = "Create a region")
+  @APIResponse(responseCode = "200", description = "The plan of a dry run")
   @APIResponse(
       responseCode = "201",
       description = "Created; Location contains the URL and ETag the version")
   @APIResponse(responseCode = "409", ref = "Problem")
-  public Response create(RegionForm form) {
-    requestHandler.write(new InventoryEdit.CreateRegion(InventoryRequestHandler.requireBody(form)));
+  public Response create(@BeanParam EditQuery query, RegionForm form) {
+    InventoryEdit edit = new InventoryEdit.CreateRegion(InventoryRequestHandler.requireBody(form));
     String regionCode = String.valueOf(form.code());
-    return EntityTags.created(
-        uri.getAbsolutePathBuilder().path(regionCode).build(), requestHandler.region(regionCode));
+    return requestHandler.respond(
+        edit,
+        query,
+        () ->
+            EntityTags.created(
+                uri.getAbsolutePathBuilder().path(regionCode).build(),
+                requestHandler.region(regionCode)));
   }
 
   @GET
@@ -76,22 +82,30 @@ public class RegionsResource {
   @Operation(summary = "Replace a region; requires its ETag in If-Match")
   @APIResponse(responseCode = "200", description = "The updated region")
   public Response replace(
+      @BeanParam EditQuery query,
       @PathParam("code") String code,
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,
       RegionForm form) {
-    requestHandler.write(
+    return requestHandler.respond(
         new InventoryEdit.ReplaceRegion(
-            code, EntityTags.parseIfMatch(ifMatch), InventoryRequestHandler.requireBody(form)));
-    return EntityTags.ok(requestHandler.region(code));
+            code, EntityTags.parseIfMatch(ifMatch), InventoryRequestHandler.requireBody(form)),
+        query,
+        () -> EntityTags.ok(requestHandler.region(code)));
   }
 
   @DELETE
   @Path("regions/{code}")
   @Operation(summary = "Delete a region that has no nodes")
+  @APIResponse(responseCode = "200", description = "The plan of a dry run")
   @APIResponse(responseCode = "204", description = "Deleted")
   @APIResponse(responseCode = "409", ref = "Problem")
-  public void delete(
-      @PathParam("code") String code, @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch) {
-    requestHandler.write(new InventoryEdit.DeleteRegion(code, EntityTags.parseIfMatch(ifMatch)));
+  public Response delete(
+      @BeanParam EditQuery query,
+      @PathParam("code") String code,
+      @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch) {
+    return requestHandler.respond(
+        new InventoryEdit.DeleteRegion(code, EntityTags.parseIfMatch(ifMatch)),
+        query,
+        () -> Response.noContent().build());
   }
 }

@@ -195,7 +195,7 @@ public class InventoryClientsPage {
   }
 
   private void saveEdit(Supplier<InventoryEdit> edit) {
-    inventory.save(edit, false, "/inventory/clusters/" + name + "/clients");
+    inventory.save(edit, "/inventory/clusters/" + name + "/clients");
   }
 
   /** A null part stays unchanged. */

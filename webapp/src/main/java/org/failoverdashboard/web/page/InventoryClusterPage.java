@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.RequestScoped;
-import jakarta.faces.application.FacesMessage;
 import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
@@ -44,6 +43,9 @@ public class InventoryClusterPage {
   void init() {
     clusterName = InventoryPage.requestAttribute("subject");
     inventory.cluster(clusterName).ifPresent(this::showCluster);
+    if (clusterName.isEmpty() && !FacesContext.getCurrentInstance().isPostback()) {
+      form.getValues().put("check", true);
+    }
   }
 
   private void showCluster(VersionedForm<ClusterForm> versionedForm) {
@@ -123,7 +125,6 @@ public class InventoryClusterPage {
   public void save() {
     inventory.save(
         () -> new InventoryEdit.ReplaceCluster(clusterName, form.version(), readClusterForm()),
-        false,
         pagePath() + "?saved=true");
   }
 
@@ -148,7 +149,6 @@ public class InventoryClusterPage {
   public void togglePause() {
     inventory.save(
         () -> new InventoryEdit.Pause(clusterName, !isShownPaused(), form.text("reason")),
-        false,
         pagePath());
   }
 
@@ -163,7 +163,7 @@ public class InventoryClusterPage {
       List<String> changes = synchronousReplication.withdraw(clusterName).changes();
       String message =
           changes.isEmpty() ? "There were no settings to restore." : String.join(" ", changes);
-      FacesContext.getCurrentInstance().addMessage(null, new FacesMessage(message));
+      form.addNotice(message);
       inventory
           .cluster(clusterName)
           .ifPresent(restored -> {
@@ -186,10 +186,10 @@ public class InventoryClusterPage {
   }
 
   public void delete() {
-    if (form.confirmsDeletion(clusterName)) {
-      inventory.save(
-          () -> new InventoryEdit.DeleteCluster(clusterName, form.version()), false, "/inventory");
-    }
+    inventory.delete(
+        clusterName,
+        () -> new InventoryEdit.DeleteCluster(clusterName, form.version()),
+        "/inventory");
   }
 
   /** Declares a cluster with one node, its primary; standbys are added afterwards. */
@@ -197,17 +197,17 @@ public class InventoryClusterPage {
     form.getValues().put("role", "primary");
     form.mapField("cluster", "name");
     String requestedName = form.text("cluster");
-    boolean checkServers = Boolean.TRUE.equals(form.getValues().get("check"));
+
     inventory.save(
         () ->
             new InventoryEdit.CreateCluster(
                 new ClusterForm(
                     requestedName,
-                    null,
+                    PolicyForm.EMPTY.with(PolicyField.AUTOMATIC_FAILOVER, false),
                     null,
                     readTags(),
                     List.of(form.read(NodeForm.class, InventoryNodePage.FIELDS)))),
-        checkServers,
+        form.serverCheck(),
         requestedName == null ? "/inventory" : "/inventory/clusters/" + requestedName);
   }
 

@@ -24,6 +24,7 @@ import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
+import org.failoverdashboard.regions.api.edits.ServerCheck;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +96,7 @@ public class InventoryDiscoverPage {
                       null,
                       null,
                       cluster.nodes())),
-          true,
+          ServerCheck.REQUIRED,
           "/inventory/clusters/" + cluster.name());
     }
   }

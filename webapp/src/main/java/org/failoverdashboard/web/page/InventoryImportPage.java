@@ -10,9 +10,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import org.failoverdashboard.alerting.api.ChannelService;
+import org.failoverdashboard.regions.api.edits.EditPlan;
+import org.failoverdashboard.regions.api.edits.EditPlan.Effect;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.Options;
+import org.failoverdashboard.regions.api.edits.ServerCheck;
 import org.failoverdashboard.web.inventory.InventoryRequestHandler;
 import org.failoverdashboard.web.table.CsvServerList;
 import org.failoverdashboard.web.yaml.ConfigurationDocument;
@@ -28,7 +31,7 @@ public class InventoryImportPage {
   @Inject private InventoryEditor editor;
   @Inject private ChannelService channelService;
   @Inject private SubmittedForm form;
-  private @Nullable List<InventoryChange> changes;
+  private @Nullable EditPlan plan;
   private boolean imported;
 
   public void preview() {
@@ -37,23 +40,23 @@ public class InventoryImportPage {
 
   public void write() {
     runImport(false);
-    imported = changes != null;
+    imported = plan != null;
   }
 
   private void runImport(boolean dryRun) {
     boolean prune = Boolean.TRUE.equals(form.getValues().get("prune"));
-    Options options = new Options(dryRun, false);
+    Options options = new Options(dryRun, ServerCheck.IF_RESPONDING);
     String text = DocumentDecoder.unfenced(requireNonNullElse(form.text("document"), ""));
     form.tryEdit(() -> {
       if (CsvServerList.isServerList(text)) {
         CsvServerList serverList = CsvServerList.read(text);
         ConfigurationDocument document =
             ConfigurationDocument.of(serverList.mergeInto(editor.export()), null);
-        changes =
+        plan =
             serverList.withLineNumbers(
                 () -> requestHandler.apply(document.toEdit(prune, channelService), options));
       } else {
-        changes = requestHandler.apply(parseDocument(text).toEdit(prune, channelService), options);
+        plan = requestHandler.apply(parseDocument(text).toEdit(prune, channelService), options);
       }
     });
   }
@@ -70,14 +73,18 @@ public class InventoryImportPage {
 
   /** Returns the pending or applied changes, or null before the form is submitted. */
   public @Nullable List<InventoryChange> getChanges() {
-    return changes;
+    return plan == null ? null : plan.changes();
+  }
+
+  public List<Effect> getEffects() {
+    return plan == null ? List.of() : plan.effects();
   }
 
   /** Returns how many fields lose their value because the document omits them. */
   public long getResets() {
-    return changes == null
+    return plan == null
         ? 0
-        : changes.stream()
+        : plan.changes().stream()
             .flatMap(it -> it.changes().stream())
             .filter(InventoryChange.FieldChange::reset)
             .count();

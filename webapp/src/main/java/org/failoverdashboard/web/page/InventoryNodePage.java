@@ -74,7 +74,7 @@ public class InventoryNodePage {
   }
 
   public void save() {
-    boolean checkServers = Boolean.TRUE.equals(form.getValues().get("check"));
+
     if (!node.isEmpty()) {
       form.getValues().put("name", node);
     }
@@ -83,18 +83,14 @@ public class InventoryNodePage {
             node.isEmpty()
                 ? new InventoryEdit.CreateNode(cluster, readForm())
                 : new InventoryEdit.ReplaceNode(cluster, node, form.version(), readForm()),
-        checkServers,
+        form.serverCheck(),
         clusterPagePath());
     form.askForSecretAgain("password");
   }
 
   public void delete() {
-    if (form.confirmsDeletion(node)) {
-      inventory.save(
-          () -> new InventoryEdit.DeleteNode(cluster, node, form.version()),
-          false,
-          clusterPagePath());
-    }
+    inventory.delete(
+        node, () -> new InventoryEdit.DeleteNode(cluster, node, form.version()), clusterPagePath());
   }
 
   /** Checks the PostgreSQL privileges of the saved user on the node. */

@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.EditPlan;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.Options;
 import org.failoverdashboard.regions.api.edits.RegionForm;
+import org.failoverdashboard.regions.api.edits.ServerCheck;
 import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.web.inventory.InventoryRequestHandler;
 import org.failoverdashboard.web.page.PageResolver.ResolvedPage;
@@ -20,6 +22,8 @@ import org.failoverdashboard.web.page.PageResolver.ResolvedPage;
 @Named
 @RequestScoped
 public class InventoryPage {
+  private static final String PLAN_SHOWN = "plan_shown";
+
   @Inject private InventoryEditor editor;
   @Inject private InventoryRequestHandler requestHandler;
   @Inject private SubmittedForm form;
@@ -44,9 +48,57 @@ public class InventoryPage {
         .getOrDefault(name, "");
   }
 
-  /** Applies an edit and redirects, or stays on the page and shows the errors. */
-  void save(Supplier<InventoryEdit> edit, boolean checkServers, String next) {
-    form.submit(() -> requestHandler.apply(edit.get(), new Options(false, checkServers)), next);
+  /** Like the other form, for an edit that adds no node. */
+  void save(Supplier<InventoryEdit> edit, String next) {
+    save(edit, ServerCheck.NONE, next);
+  }
+
+  /**
+   * Applies an edit and redirects, or stays on the page and shows the errors. After a preview
+   * button, shows the plan instead.
+   */
+  void save(Supplier<InventoryEdit> edit, ServerCheck check, String next) {
+    if (isPressed("preview")) {
+      form.tryEdit(() -> showPlan(requestHandler.apply(edit.get(), new Options(true, check))));
+    } else {
+      form.submit(() -> requestHandler.apply(edit.get(), new Options(false, check)), next);
+    }
+  }
+
+  /** Deletes a node or cluster. If something would stay on a server, the user sees that first. */
+  void delete(String name, Supplier<InventoryEdit> edit, String next) {
+    boolean preview = isPressed("preview-delete");
+    if (!preview && !form.confirmsDeletion(name)) {
+      return;
+    }
+    boolean planned =
+        (!preview && form.text(PLAN_SHOWN) != null)
+            || form.tryEdit(() -> {
+              EditPlan plan = requestHandler.apply(edit.get(), new Options(true, ServerCheck.NONE));
+              if (preview || !plan.leftovers().isEmpty()) {
+                showPlan(plan);
+                form.addNotice("To go on, type the name under Delete and press its button.");
+                form.getValues().put(PLAN_SHOWN, true);
+              }
+            });
+    if (planned && FacesContext.getCurrentInstance().getMessageList().isEmpty()) {
+      save(edit, next);
+    }
+  }
+
+  private static boolean isPressed(String button) {
+    return FacesContext.getCurrentInstance()
+        .getExternalContext()
+        .getRequestParameterMap()
+        .containsKey("form:" + button);
+  }
+
+  private void showPlan(EditPlan plan) {
+    form.addNotice(
+        plan.effects().isEmpty()
+            ? "Nothing was changed yet. This edit has no effect on servers, routing or durability."
+            : "Nothing was changed yet. This edit has these effects:");
+    plan.effects().forEach(effect -> form.addNotice(effect.text()));
   }
 
   /** Returns a request attribute set by {@link ResolvedPage#render}, or an empty string. */

@@ -44,20 +44,19 @@ public class InventoryRegionPage {
 
   public void save() {
     if (regionCode.isEmpty()) {
-      inventory.save(() -> new InventoryEdit.CreateRegion(readForm()), false, "/inventory");
+      inventory.save(() -> new InventoryEdit.CreateRegion(readForm()), "/inventory");
       return;
     }
     form.getValues().put("code", regionCode);
     inventory.save(
         () -> new InventoryEdit.ReplaceRegion(regionCode, form.version(), readForm()),
-        false,
         "/inventory");
   }
 
   public void delete() {
     if (form.confirmsDeletion(regionCode)) {
       inventory.save(
-          () -> new InventoryEdit.DeleteRegion(regionCode, form.version()), false, "/inventory");
+          () -> new InventoryEdit.DeleteRegion(regionCode, form.version()), "/inventory");
     }
   }
 

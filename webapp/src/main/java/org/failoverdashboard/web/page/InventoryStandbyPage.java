@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.edits.ServerCheck;
 import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +88,7 @@ public class InventoryStandbyPage {
         () ->
             new InventoryEdit.CreateNode(
                 cluster, form.read(NodeForm.class, InventoryNodePage.FIELDS)),
-        false,
+        ServerCheck.NONE,
         "/inventory/clusters/" + cluster + "/standby?node=" + form.text("name"));
     form.askForSecretAgain("password");
   }

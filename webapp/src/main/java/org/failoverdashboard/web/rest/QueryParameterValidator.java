@@ -66,7 +66,7 @@ public class QueryParameterValidator implements ContainerRequestFilter {
           : "is not a known parameter; valid parameters: "
               + String.join(", ", parameterTypes.keySet());
     }
-    if (parameterType == boolean.class) {
+    if (parameterType == boolean.class || parameterType == Boolean.class) {
       return checkPattern("(?i)true|false", "true or false", values);
     }
     return parameterType == Integer.class

@@ -58,8 +58,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(ArquillianExtension.class)
 @Tag("access")
 class ContainerIT {
-  private static final InventoryEditor.Options WRITE_OPTIONS =
-      new InventoryEditor.Options(false, false);
+  private static final InventoryEditor.Options WRITE_OPTIONS = InventoryEditor.Options.WRITE;
   private static final int EDIT_COUNT = 400;
   private static final int POOL_SIZE = 20;
   private static final Actor EDITOR = Actor.person("editor");

@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Whatever people may want changed in a small inventory, sensible or not. */
 final class RandomEdits {
-  private static final InventoryEditor.Options WRITE_OPTIONS =
-      new InventoryEditor.Options(false, false);
+  private static final InventoryEditor.Options WRITE_OPTIONS = InventoryEditor.Options.WRITE;
   private static final int EDIT_KINDS = 15;
 
   private final InventoryEditor editor;
@@ -42,7 +41,7 @@ final class RandomEdits {
 
   private boolean tryApply(InventoryEdit edit, Actor actor) {
     try {
-      return !editor.edit(edit, WRITE_OPTIONS, actor).isEmpty();
+      return !editor.edit(edit, WRITE_OPTIONS, actor).changes().isEmpty();
     } catch (InvalidInputException
         | InventoryConflictException
         | NotInInventoryException rejected) {

@@ -183,7 +183,7 @@ final class OnCallIT extends BrowserFaultTestBase {
   void clusterWithoutStandbyCannotFailOver() {
     DashboardClient client = system.dashboard().client();
     String before = client.get("/api/v1/inventory").asText();
-    client.postYaml(IMPORT_PATH, system.externalInventory());
+    client.postYaml(IMPORT_PATH + "&check=false", system.externalInventory());
     try {
       dashboardBrowser.signIn("/").awaitLive();
       Locator state = dashboardBrowser.find("tr[data-cluster=far] [data-label=Service]");

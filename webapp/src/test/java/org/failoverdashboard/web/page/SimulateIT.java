@@ -157,7 +157,7 @@ final class SimulateIT {
   @Test
   void simulatedFaultOutsideLabChangesOnlyTheDisplay() {
     String before = client().get("/api/v1/inventory").asText();
-    client().postYaml(IMPORT_PATH, system.externalInventory());
+    client().postYaml(IMPORT_PATH + "&check=false", system.externalInventory());
     try {
       dashboardBrowser.signIn("/simulate?fault=outage&target=node:far/far-1");
       assertThat(dashboardBrowser.field("fault")).hasValue("outage");

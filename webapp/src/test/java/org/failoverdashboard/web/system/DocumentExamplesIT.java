@@ -208,7 +208,7 @@ final class DocumentExamplesIT {
             type.endsWith("json")
                 ? adminRestClient.post("/clusters/discover", type, withLabServer(text))
                 : adminRestClient.post(
-                    "/inventory/import?dry_run=true", type, withExistingCluster(text));
+                    "/inventory/import?dry_run=true&check=false", type, withExistingCluster(text));
         assertThat(answer.status()).as(text + answer.text()).isEqualTo(200);
         contentTypes.add(type);
       }

@@ -29,7 +29,7 @@ final class InventoryIT extends UnchangedInventory {
   void importKeepsClusterPausedAndListsResetFields() throws IOException, InterruptedException {
     String document = system.externalInventory();
     adminRestClient.post(
-        "/inventory/import",
+        "/inventory/import?check=false",
         YAML,
         document.replace("- name: far\n", "- name: far\n    tags: [test]\n"));
     try {
@@ -290,7 +290,7 @@ final class InventoryIT extends UnchangedInventory {
         """
         Our servers;;;
         Server;Cluster;IP;User;Password
-        ledger-1;Ledger;192.0.2.7;failover;secret
+        ledger-1;Ledger;127.0.0.77;failover;secret
         """;
     AdminRestClient.Answer answer =
         adminRestClient.post(

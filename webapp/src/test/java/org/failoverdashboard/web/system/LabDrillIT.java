@@ -93,7 +93,7 @@ final class LabDrillIT {
 
   @Test
   void rejectsRegionDrillOutsideLab() {
-    client.postYaml(IMPORT_PATH, system.externalInventory());
+    client.postYaml(IMPORT_PATH + "&check=false", system.externalInventory());
 
     assertThat(drillRegion("me-south-1").status()).isEqualTo(400);
     assertThat(drillRegion("nowhere").status()).isEqualTo(404);
@@ -119,7 +119,7 @@ final class LabDrillIT {
 
   @Test
   void rejectsServerDrillOutsideLab() {
-    client.postYaml(IMPORT_PATH, system.externalInventory());
+    client.postYaml(IMPORT_PATH + "&check=false", system.externalInventory());
 
     Answer rejection =
         client.send(

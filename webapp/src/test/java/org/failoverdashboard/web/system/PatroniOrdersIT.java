@@ -47,7 +47,7 @@ final class PatroniOrdersIT {
                 "- name: far\n    patroni: http://op:s:t@{host}:%d\n"
                     .formatted(patroni.getAddress().getPort()));
     AdminRestClient.Answer answer =
-        adminRestClient.post("/inventory/import", "application/yaml", document);
+        adminRestClient.post("/inventory/import?check=false", "application/yaml", document);
     assertThat(answer.status()).as(answer.text()).isEqualTo(200);
   }
 

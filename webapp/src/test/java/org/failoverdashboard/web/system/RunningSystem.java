@@ -122,7 +122,8 @@ public final class RunningSystem {
 
   /**
    * The inventory of a cluster {@code far} that is none of the lab's: a server of it, past the
-   * lab's network, as any server of the world.
+   * lab's network, as any server of the world. It is also a node of {@code catalog}, so import it
+   * with {@code check=false}.
    */
   public String externalInventory() {
     int port = catalog().primary().orElseThrow().server().port();

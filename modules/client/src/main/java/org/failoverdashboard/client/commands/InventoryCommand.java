@@ -77,7 +77,7 @@ final class InventoryCommand {
       name = "apply",
       description = {
         "Show the differences to a file, then apply them atomically.",
-        "Omitted fields return to their defaults, so start from an export."
+        "Omitted fields, except safeguards, return to their defaults, so start from an export."
       })
   static final class Apply extends ClientCommand {
     private static final int MAX_DOCUMENT_BYTES = 1 << 20;
@@ -98,8 +98,12 @@ final class InventoryCommand {
         description = "Delete regions, clusters and nodes that the file omits.")
     boolean prune;
 
-    @Option(names = "--check", description = "Connect to new and changed nodes first.")
-    boolean check;
+    @Option(
+        names = "--check",
+        negatable = true,
+        description =
+            "Require new servers to respond, or do not contact them. Default: check those that respond.")
+    @Nullable Boolean check;
 
     @Mixin Confirmation confirmation = new Confirmation();
 
@@ -108,19 +112,26 @@ final class InventoryCommand {
       byte[] document = readDocument(session.terminal());
       JsonNode plan = submitImport(session, document, true);
       String differences = formatDifferences(plan);
+      String effects = EditEffects.format(plan);
       if (confirmation.dryRun || differences.isEmpty()) {
         session.printResult(
-            plan, differences.isEmpty() ? "No changes." : differences + "\n\nNothing was changed.");
+            plan,
+            differences.isEmpty()
+                ? "No changes." + effects
+                : differences + effects + "\n\nNothing was changed.");
         return ExitStatus.OK;
       }
-      session.printMessage(differences);
+      session.printMessage(differences + effects);
       confirmation.require(session, "Apply these changes?");
       if (!confirmation.yes
           && !formatDifferences(submitImport(session, document, true)).equals(differences)) {
         throw ClientException.refused(
             "The inventory changed after the plan was shown. Nothing was applied. Run the command again.");
       }
-      session.printResult(submitImport(session, document, false), "\nApplied.");
+      JsonNode result = submitImport(session, document, false);
+      String actualEffects = EditEffects.format(result);
+      session.printResult(
+          result, "\nApplied." + (actualEffects.equals(effects) ? "" : actualEffects));
       return ExitStatus.OK;
     }
 
@@ -144,7 +155,8 @@ final class InventoryCommand {
       return session
           .api()
           .post(
-              "/inventory/import?dry_run=%s&prune=%s&check=%s".formatted(dryRun, prune, check),
+              "/inventory/import?dry_run=%s&prune=%s".formatted(dryRun, prune)
+                  + (check == null ? "" : "&check=" + check),
               (format == null ? FileFormat.fromExtension(file) : format).mediaType,
               document);
     }

@@ -1,20 +1,14 @@
 package org.failoverdashboard.client.commands;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.client.ClientCommand;
-import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.ClientSession;
 import org.failoverdashboard.client.ExitStatus;
 import org.failoverdashboard.client.Table;
-import org.failoverdashboard.common.errors.InvalidInputException;
-import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.policy.PolicyForm;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -69,31 +63,17 @@ final class PolicyCommand {
               name, PolicySettings.format(current, name), PolicySettings.format(changes, name)));
       if (changes.isEmpty()) {
         session.printResult(current, "No changes.");
-      } else if (confirmation.dryRun) {
-        JsonNode updatedPolicy = current.deepCopy().setAll(changes);
-        validatePolicy(updatedPolicy);
-        session.printResult(updatedPolicy, changeTable + "\n\nNothing was changed.");
+        return ExitStatus.OK;
+      }
+      String plan = changeTable + EditEffects.format(session.api().planUpdate(policyPath, changes));
+      if (confirmation.dryRun) {
+        session.printResult(current.deepCopy().setAll(changes), plan + "\n\nNothing was changed.");
       } else {
-        session.printMessage(changeTable.toString());
+        session.printMessage(plan);
         confirmation.require(session, "Change the policy of " + cluster + "?");
         session.printResult(session.api().update(policyPath, changes), "\nApplied.");
       }
       return ExitStatus.OK;
-    }
-
-    /** The policy endpoint has no dry run, so this runs the server's validator locally. */
-    private static void validatePolicy(JsonNode policy) {
-      try {
-        new ObjectMapper()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .convertValue(policy, PolicyForm.class)
-            .over(Policy.DEFAULT);
-      } catch (InvalidInputException e) {
-        throw ClientException.failed(String.valueOf(e.getMessage()), e);
-      } catch (IllegalArgumentException e) {
-        throw ClientException.failed(
-            "A number is too large. See the limits in docs/reference/configuration.md.", e);
-      }
     }
   }
 }

@@ -167,6 +167,11 @@ public final class ReleasePlanner {
           "Let commits continue without a standby",
           () -> api.update(path("policy"), JsonTrees.object().put("on_no_standby", "continue")));
     }
+    if (ReleaseRules.endsRegionGoal(cluster, node)) {
+      addStep(
+          "Set synchronous_goal to node, because no standby remains in another region",
+          () -> api.update(path("policy"), JsonTrees.object().put("synchronous_goal", "node")));
+    }
     planHostAccess(List.of(node));
     planHost("Undo setup on ", node, scripts.release(node, false));
     cluster

@@ -2,6 +2,7 @@ package org.failoverdashboard.client.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import java.util.function.Predicate;
 import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.setup.ClusterLayout.Member;
 import org.failoverdashboard.common.network.HostPort;
@@ -77,6 +78,20 @@ final class ReleaseRules {
 
   static boolean endsSynchronousReplication(ClusterLayout cluster, Member retired) {
     return isSynchronous(cluster) && eligibleStandbys(cluster, retired).isEmpty();
+  }
+
+  /**
+   * Whether the node is the last promotable one outside the primary's region, and others remain.
+   */
+  static boolean endsRegionGoal(ClusterLayout cluster, Member retired) {
+    JsonNode region = cluster.inventoryEntry(cluster.primary()).path("region");
+    Predicate<Member> remote = it -> !cluster.inventoryEntry(it).path("region").equals(region);
+    List<Member> remaining = eligibleStandbys(cluster, retired);
+    return cluster.inventory().at("/policy/synchronous_goal").asText().equals("region")
+        && remote.test(retired)
+        && !cluster.inventoryEntry(retired).path("promotion").asText().equals("never")
+        && !remaining.isEmpty()
+        && remaining.stream().noneMatch(remote);
   }
 
   private static List<Member> eligibleStandbys(ClusterLayout cluster, Member retired) {

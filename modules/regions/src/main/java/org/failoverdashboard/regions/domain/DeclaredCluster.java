@@ -4,10 +4,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
+import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
@@ -38,6 +40,21 @@ public record DeclaredCluster(
 
   public Optional<DeclaredNode> primary() {
     return nodes.stream().filter(DeclaredNode::primary).findFirst();
+  }
+
+  boolean isManagedElsewhere() {
+    return patroni != null || cloudNativePg != null;
+  }
+
+  /** See {@link Cluster#eligibleStandbys}. */
+  List<String> eligibleStandbys(String primaryName) {
+    return policy
+        .synchronousGoal()
+        .eligible(
+            node(primaryName).orElseThrow().region(),
+            nodes.stream()
+                .filter(it -> !it.name().equals(primaryName) && it.promotion() != Promotion.NEVER)
+                .collect(Collectors.toMap(DeclaredNode::name, DeclaredNode::region)));
   }
 
   public DeclaredCluster withNodes(List<DeclaredNode> newNodes) {

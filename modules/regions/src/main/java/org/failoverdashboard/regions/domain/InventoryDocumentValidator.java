@@ -18,6 +18,7 @@ import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
+import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +38,7 @@ final class InventoryDocumentValidator {
   private InventoryDocumentValidator() {}
 
   /**
-   * @param keepSuspensions whether an omitted {@code paused} or {@code maintenance} keeps its
-   *     stored value
+   * @param keepSuspensions whether a pause or maintenance continues even if the document ends it
    */
   static DeclaredInventory read(
       InventoryForm form,
@@ -81,35 +81,24 @@ final class InventoryDocumentValidator {
       boolean keepSuspensions,
       FieldValidator fieldValidator) {
     String clusterName = fieldValidator.validateName("name", form.name());
-    Optional<DeclaredCluster> storedCluster =
-        keepSuspensions ? stored.cluster(clusterName) : Optional.empty();
+    Optional<DeclaredCluster> storedCluster = stored.cluster(clusterName);
     List<DeclaredNode> nodes =
         readAll(
             fieldValidator,
             "nodes",
             form.nodes(),
-            (node, validator) -> readNode(node, storedCluster, validator));
+            (node, validator) -> readNode(node, storedCluster, keepSuspensions, validator));
     checkUniqueNames(
         fieldValidator, "nodes", "name", nodes.stream().map(DeclaredNode::name).toList());
     checkSinglePrimary(fieldValidator, nodes);
-    // Omitting these fields must not change them on an existing cluster.
-    Policy defaultPolicy =
-        stored
-            .cluster(clusterName)
-            .map(it ->
-                it.policy()
-                    .profile()
-                    .applyTo(Policy.DEFAULT)
-                    .with(PolicyField.SYNCHRONOUS_GOAL, it.policy().synchronousGoal())
-                    .with(PolicyField.ON_NO_STANDBY, it.policy().onNoStandby())
-                    .with(PolicyField.PRESERVE_LOGICAL_SLOTS, it.policy().preserveLogicalSlots())
-                    .with(PolicyField.WAL_RETENTION_BYTES, it.policy().walRetentionBytes()))
-            .orElse(Policy.DEFAULT);
+    Policy defaultPolicy = storedCluster.map(it -> defaultsFor(it.policy())).orElse(Policy.DEFAULT);
     return new DeclaredCluster(
         clusterName,
         PolicyValidator.read(form.policy(), defaultPolicy, fieldValidator.nested("policy")),
-        requireNonNullElse(
-            form.paused(), storedCluster.filter(DeclaredCluster::paused).isPresent()),
+        isSuspended(
+            form.paused(),
+            storedCluster.filter(DeclaredCluster::paused).isPresent(),
+            keepSuspensions),
         readTags(form.tags(), fieldValidator),
         readPatroni(form.patroni(), fieldValidator),
         nodes,
@@ -122,15 +111,39 @@ final class InventoryDocumentValidator {
         readCloudNativePg(form, stored.cluster(clusterName), fieldValidator));
   }
 
+  /** Omitting a field must neither change an existing cluster's servers nor remove a safeguard. */
+  private static Policy defaultsFor(Policy stored) {
+    return stored
+        .profile()
+        .applyTo(Policy.DEFAULT)
+        .with(PolicyField.SYNCHRONOUS_GOAL, stored.synchronousGoal())
+        .with(PolicyField.ON_NO_STANDBY, stored.onNoStandby())
+        .with(PolicyField.PRESERVE_LOGICAL_SLOTS, stored.preserveLogicalSlots())
+        .with(PolicyField.WAL_RETENTION_BYTES, stored.walRetentionBytes())
+        .with(PolicyField.SLOT_LIMIT_BYTES, stored.slotLimitBytes())
+        .with(PolicyField.AUTOMATIC_FAILOVER, stored.automaticFailover())
+        .with(PolicyField.APPROVAL_REQUIRED, stored.approvalRequired())
+        .with(PolicyField.OBSERVERS_REQUIRED, stored.observersRequired());
+  }
+
+  private static boolean isSuspended(@Nullable Boolean submitted, boolean stored, boolean keep) {
+    return requireNonNullElse(submitted, stored) || (stored && keep);
+  }
+
   private static DeclaredNode readNode(
-      NodeForm form, Optional<DeclaredCluster> storedCluster, FieldValidator fieldValidator) {
-    DeclaredNode node = NodeValidator.read(form, fieldValidator);
-    boolean inMaintenance =
-        storedCluster
-            .flatMap(it -> it.node(node.name()))
-            .filter(DeclaredNode::maintenance)
-            .isPresent();
-    return node.withMaintenance(requireNonNullElse(form.maintenance(), inMaintenance));
+      NodeForm form,
+      Optional<DeclaredCluster> storedCluster,
+      boolean keepSuspensions,
+      FieldValidator fieldValidator) {
+    Optional<DeclaredNode> stored =
+        storedCluster.flatMap(it -> it.node(requireNonNullElse(form.name(), "")));
+    return NodeValidator.read(
+            form, stored.map(DeclaredNode::promotion).orElse(Promotion.ALLOWED), fieldValidator)
+        .withMaintenance(
+            isSuspended(
+                form.maintenance(),
+                stored.filter(DeclaredNode::maintenance).isPresent(),
+                keepSuspensions));
   }
 
   /** Sorts the tags, so that reordering them is not a change. */

@@ -38,7 +38,17 @@ public record InventoryDraft(
   }
 
   static String key(DeclaredCluster cluster, DeclaredNode node) {
-    return "node " + cluster.name() + "/" + node.name();
+    return nodeKey(cluster.name(), node.name());
+  }
+
+  private static String nodeKey(String cluster, String node) {
+    return "node " + cluster + "/" + node;
+  }
+
+  /** Returns the field prefix of a node; empty if it was not submitted. */
+  String pathOf(String cluster, String node) {
+    String path = paths.get(nodeKey(cluster, node));
+    return path == null ? "" : path.substring(root.length());
   }
 
   /** Returns the changes, plus the submitted objects that are unchanged. */

@@ -53,7 +53,7 @@ public final class InventoryEditPlanner {
 
   /**
    * A PUT replaces a version that its sender has read. An imported file can predate a pause or
-   * maintenance.
+   * maintenance, and so ends neither.
    */
   private final boolean keepSuspensions;
 
@@ -197,21 +197,18 @@ public final class InventoryEditPlanner {
             clusters.stream().map(this::withStoredPatroni).map(this::withGroupQuorum).toList());
   }
 
-  /** An omitted quorum must neither weaken a cluster in a group nor change an existing one. */
+  /** In a group, a new cluster requires two instances by default. */
   @SuppressWarnings("NullAway") // validation reports null entries
   private ClusterForm withGroupQuorum(ClusterForm form) {
-    if (!inGroup || form == null || form.name() == null) {
+    if (!inGroup
+        || form == null
+        || form.name() == null
+        || stored.inventory().cluster(form.name()).isPresent()) {
       return form;
     }
     PolicyForm policy = requireNonNullElse(form.policy(), PolicyForm.EMPTY);
-    int quorum =
-        stored
-            .inventory()
-            .cluster(form.name())
-            .map(it -> it.policy().observersRequired())
-            .orElse(GROUP_QUORUM);
     return policy.observersRequired() == null
-        ? form.withPolicy(policy.with(PolicyField.OBSERVERS_REQUIRED, quorum))
+        ? form.withPolicy(policy.with(PolicyField.OBSERVERS_REQUIRED, GROUP_QUORUM))
         : form;
   }
 

@@ -32,6 +32,11 @@ public final class NodeValidator {
   private NodeValidator() {}
 
   static DeclaredNode read(NodeForm form, FieldValidator fieldValidator) {
+    return read(form, Promotion.ALLOWED, fieldValidator);
+  }
+
+  static DeclaredNode read(
+      NodeForm form, Promotion defaultPromotion, FieldValidator fieldValidator) {
     String host = readHost(fieldValidator, "host", form.host());
     int port = readPort(fieldValidator, "port", form.port(), POSTGRESQL_PORT);
     return new DeclaredNode(
@@ -42,7 +47,9 @@ public final class NodeValidator {
         port,
         readReplicationHost(fieldValidator, form.replicationHost(), host),
         readReplicationPort(fieldValidator, form.replicationPort(), port),
-        readPromotion(fieldValidator, form.promotion()),
+        form.promotion() == null
+            ? defaultPromotion
+            : readPromotion(fieldValidator, form.promotion()),
         fieldValidator.validateRange("priority", form.priority(), -MAX_PRIORITY, MAX_PRIORITY, 0),
         requireNonNullElse(form.maintenance(), false),
         fieldValidator.validatePattern(
@@ -98,8 +105,8 @@ public final class NodeValidator {
     };
   }
 
-  private static Promotion readPromotion(FieldValidator fieldValidator, @Nullable String text) {
-    return switch (requireNonNullElse(text, "allowed")) {
+  private static Promotion readPromotion(FieldValidator fieldValidator, String text) {
+    return switch (text) {
       case "allowed" -> Promotion.ALLOWED;
       case "never" -> Promotion.NEVER;
       default -> {

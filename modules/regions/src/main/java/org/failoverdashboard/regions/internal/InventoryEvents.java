@@ -10,6 +10,7 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.common.time.IdGenerator;
+import org.failoverdashboard.regions.api.edits.EditPlan.Effect;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.regions.api.edits.InventoryChange.Action;
 import org.failoverdashboard.regions.api.edits.InventoryChange.FieldChange;
@@ -34,6 +35,19 @@ class InventoryEvents {
         changes.stream().filter(change -> change.action() != Action.UNCHANGED).toList();
     return (effectiveChanges.isEmpty() && isSuspensionEdit(edit) ? changes : effectiveChanges)
         .stream().map(change -> createEvent(edit, change, actor, now)).toList();
+  }
+
+  /** Keeps what a deletion left on a server, because the response to a DELETE has no body. */
+  DomainEvent forLeftover(Effect leftover, Actor actor, Instant now) {
+    return new DomainEvent(
+        idGenerator.next(),
+        DomainEvent.clusterStream(leftover.cluster()),
+        "cluster.cleanup_incomplete",
+        now,
+        actor,
+        null,
+        leftover.text(),
+        Map.of());
   }
 
   /** A repeated pause or maintenance request updates the reason or expiry, so it is recorded. */

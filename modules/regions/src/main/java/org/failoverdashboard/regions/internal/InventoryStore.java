@@ -17,20 +17,25 @@ import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.text.ReasonValidator;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.regions.api.edits.ClusterActivity;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Import;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.ImportSection;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Maintenance;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Pause;
+import org.failoverdashboard.regions.api.edits.RunningOperation;
 import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.inventory.Suspension;
+import org.failoverdashboard.regions.domain.ClusterChange;
 import org.failoverdashboard.regions.domain.DeclaredCluster;
 import org.failoverdashboard.regions.domain.DeclaredNode;
 import org.failoverdashboard.regions.domain.DeclaredRouting;
 import org.failoverdashboard.regions.domain.InventoryDraft;
 import org.failoverdashboard.regions.domain.InventoryEditPlanner;
+import org.failoverdashboard.regions.domain.OperationConflicts;
 import org.failoverdashboard.regions.domain.PasswordSource;
 import org.failoverdashboard.regions.domain.SuspensionExpiry;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
@@ -70,6 +75,7 @@ public class InventoryStore implements MemoryInventory.Source {
   @Inject private EventStore events;
   @Inject private IdGenerator idGenerator;
   @Inject private Time time;
+  @Inject private ClusterActivity activity;
 
   @Inject
   @Setting.Value(Setting.GROUP_STATUS)
@@ -109,11 +115,34 @@ public class InventoryStore implements MemoryInventory.Source {
     }
   }
 
-  InventoryDraft createDraft(InventoryEdit edit) {
+  InventoryDraft createDraft(InventoryEdit edit, Actor actor) {
     InventoryRows rows = loadRows();
     InventoryDraft draft = createDraft(edit, rows);
     var _ = rows.portsAfter(draft);
+    refuseConflicts(draft, rows, actor, false);
     return draft;
+  }
+
+  /**
+   * @param exclude whether to keep operations from starting, so that the result holds at the commit
+   */
+  private void refuseConflicts(
+      InventoryDraft draft, InventoryRows rows, Actor actor, boolean exclude) {
+    for (ClusterChange change : ClusterChange.of(draft)) {
+      if (OperationConflicts.arePossible(change)) {
+        ClusterId id = new ClusterId(rows.cluster(change.name()).orElseThrow().id());
+        List<RunningOperation> operations =
+            entityManager
+                .unwrap(Session.class)
+                .doReturningWork(connection -> {
+                  if (exclude && change.changesTopology()) {
+                    activity.excludeOperations(connection, id);
+                  }
+                  return activity.operations(connection, id, actor);
+                });
+        OperationConflicts.refuse(change, operations);
+      }
+    }
   }
 
   /** Ends all expired pauses and maintenance periods and returns the edits. */
@@ -140,21 +169,55 @@ public class InventoryStore implements MemoryInventory.Source {
         .getSingleResult();
   }
 
-  InventoryDraft write(InventoryEdit edit, Actor actor) {
+  /**
+   * Writes a planned edit.
+   *
+   * @param surveyed the changes whose servers the plan has checked
+   * @return empty if the edit would now make other such changes
+   */
+  Optional<InventoryDraft> write(InventoryEdit edit, Actor actor, List<ClusterChange> surveyed) {
     acquireEditLock();
     InventoryRows rows = loadRows();
     InventoryDraft draft = createDraft(edit, rows);
+    if (!ClusterChange.dependingOnServers(draft).equals(surveyed)) {
+      return Optional.empty();
+    }
+    refuseConflicts(draft, rows, actor, true);
+    write(edit, draft, rows, actor);
+    return Optional.of(draft);
+  }
+
+  /** Writes a pause or maintenance that this instance itself begins or ends. */
+  private void write(InventoryEdit edit, Actor actor) {
+    InventoryRows rows = loadRows();
+    write(edit, createDraft(edit, rows), rows, actor);
+    entityManager.flush();
+  }
+
+  private void write(InventoryEdit edit, InventoryDraft draft, InventoryRows rows, Actor actor) {
+    // Uses the database's precision, so that the events match the rows.
+    Instant now = time.now().truncatedTo(ChronoUnit.MICROS);
+    boolean recorded = draft.changesAnything() || startsSuspension(edit);
+    List<DomainEvent> newEvents =
+        recorded ? inventoryEvents.forEdit(edit, draft.changes(), actor, now) : List.of();
+    // A failover's claim needs the cluster's row, so an ordinary edit must not hold it while it
+    // waits for the event store. Other edits lock keys, and would deadlock in that order.
+    boolean eventsFirst =
+        ClusterChange.of(draft).stream()
+            .noneMatch(it -> it.before() == null || it.changesTopology());
+    if (eventsFirst) {
+      appendEvents(newEvents);
+    }
     rows.write(draft);
     if (edit instanceof Import(_, _, ImportSection section) && section != null) {
       entityManager.unwrap(Session.class).doWork(connection -> section.write(connection, actor));
     }
-    if (draft.changesAnything() || startsSuspension(edit)) {
-      // Uses the database's precision, so that the events match the rows.
-      Instant now = time.now().truncatedTo(ChronoUnit.MICROS);
+    if (recorded) {
       storeSuspension(edit, rows, actor, now);
-      appendEvents(inventoryEvents.forEdit(edit, draft.changes(), actor, now));
     }
-    return draft;
+    if (!eventsFirst) {
+      appendEvents(newEvents);
+    }
   }
 
   /** Also true for a repeated request, which may change the reason or expiry. */
@@ -165,8 +228,12 @@ public class InventoryStore implements MemoryInventory.Source {
 
   /** Appends under the edit lock, so that events are in commit order. */
   private void appendEvents(List<DomainEvent> newEvents) {
-    entityManager.flush();
-    entityManager.unwrap(Session.class).doWork(connection -> events.append(connection, newEvents));
+    if (!newEvents.isEmpty()) {
+      entityManager.flush();
+      entityManager
+          .unwrap(Session.class)
+          .doWork(connection -> events.append(connection, newEvents));
+    }
   }
 
   /** Stores who requested a pause or maintenance, or clears that when it ends. */

@@ -13,8 +13,12 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.SqlErrors;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.EditPlan;
+import org.failoverdashboard.regions.api.edits.EditPlan.Effect;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.Import;
@@ -27,19 +31,26 @@ import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.domain.ClusterChange;
 import org.failoverdashboard.regions.domain.DeclaredRegion;
+import org.failoverdashboard.regions.domain.EditAssessment;
 import org.failoverdashboard.regions.domain.ImportResets;
 import org.failoverdashboard.regions.domain.InventoryDraft;
+import org.failoverdashboard.regions.domain.ServerSurvey;
 import org.failoverdashboard.regions.internal.QueryCache.Query;
 import org.failoverdashboard.regions.internal.servers.NodeConnectionValidator;
+import org.failoverdashboard.regions.internal.servers.ServerCleaner;
+import org.failoverdashboard.regions.internal.servers.ServerSurveyor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies inventory edits: it checks the servers, then writes the changes and events atomically.
+ * Applies inventory edits. It plans each edit against the running servers, writes the changes and
+ * events atomically, and then cleans up the servers that have left.
  */
 @ApplicationScoped
 public class StoredInventoryEditor implements InventoryEditor {
   private static final String INTEGRITY_SQLSTATE_CLASS = "23";
+  private static final int MAX_PLANS = 3;
   private static final Query<InventoryForm> EXPORT_QUERY = new Query<>("export");
   private static final Query<List<VersionedForm<RegionForm>>> REGIONS = new Query<>("regions");
   private static final Query<List<VersionedForm<ClusterForm>>> CLUSTERS = new Query<>("clusters");
@@ -53,6 +64,11 @@ public class StoredInventoryEditor implements InventoryEditor {
   @Inject ControlDatabase database;
   @Inject InventoryStore store;
   @Inject private NodeConnectionValidator connectionValidator;
+  @Inject private ServerSurveyor surveyor;
+  @Inject private ServerCleaner cleaner;
+  @Inject private InventoryEvents inventoryEvents;
+  @Inject private Event<DomainEvent> events;
+  @Inject private Time time;
   @Inject Inventory inventory;
 
   @Override
@@ -85,28 +101,50 @@ public class StoredInventoryEditor implements InventoryEditor {
   }
 
   @Override
-  public List<InventoryChange> edit(InventoryEdit edit, Options options, Actor actor) {
-    InventoryDraft draft = limiter.run(() -> withDatabase(() -> store.createDraft(edit)));
+  public EditPlan edit(InventoryEdit edit, Options options, Actor actor) {
+    for (int attempt = 0; attempt < MAX_PLANS; attempt++) {
+      Optional<EditPlan> plan = planAndWrite(edit, options, actor);
+      if (plan.isPresent()) {
+        return plan.get();
+      }
+    }
+    throw new InventoryConflictException(
+        "", "Other edits changed the cluster while its servers were checked. Repeat this edit.");
+  }
+
+  /** Returns empty if a concurrent edit has outdated the plan. Nothing is written then. */
+  private Optional<EditPlan> planAndWrite(InventoryEdit edit, Options options, Actor actor) {
+    InventoryDraft draft = limiter.run(() -> withDatabase(() -> store.createDraft(edit, actor)));
     connectionValidator.refuseForbidden(draft);
     List<InventoryChange> sectionChanges =
         edit instanceof Import(_, _, ImportSection section) && section != null
             ? section.changes()
             : List.of();
-    if (options.checkServers()) {
-      // Runs outside the transaction, so that an unresponsive server does not block other
-      // edits.
-      connectionValidator.check(draft);
-    }
+    // Runs outside the transaction, so that an unresponsive server does not block other edits.
+    List<ClusterChange> surveyed = ClusterChange.dependingOnServers(draft);
+    ServerSurvey survey = surveyor.survey(draft, surveyed, options.check());
+    EditAssessment assessment = EditAssessment.of(edit, draft, survey, options.check());
     if (options.dryRun()) {
-      return collectChanges(edit, draft, sectionChanges);
+      return Optional.of(
+          new EditPlan(collectChanges(edit, draft, sectionChanges), assessment.effects()));
     }
     if (edit instanceof Pause pause) {
       notifyListeners(pause);
     }
-    InventoryDraft writtenDraft = limiter.run(() -> withDatabase(() -> store.write(edit, actor)));
+    Supplier<List<Effect>> cleanup = cleaner.prepare(assessment.cleanups());
+    Optional<InventoryDraft> written =
+        limiter.run(() -> withDatabase(() -> store.write(edit, actor, surveyed)));
+    if (written.isEmpty()) {
+      return Optional.empty();
+    }
     cache.invalidate();
     inventory.refresh();
-    return collectChanges(edit, writtenDraft, sectionChanges);
+    EditPlan plan =
+        new EditPlan(
+            collectChanges(edit, written.get(), sectionChanges),
+            Stream.concat(assessment.effects().stream(), cleanup.get().stream()).toList());
+    plan.leftovers().forEach(it -> events.fire(inventoryEvents.forLeftover(it, actor, time.now())));
+    return Optional.of(plan);
   }
 
   private static List<InventoryChange> collectChanges(

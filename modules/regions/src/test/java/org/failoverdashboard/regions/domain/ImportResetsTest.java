@@ -34,9 +34,7 @@ class ImportResetsTest {
     assertThat(importCluster(nodeJson("host: 'db2'"))).isEmpty();
     assertThat(importCluster("paused: null, " + nodeJson("host: 'db2', maintenance: null")))
         .isEmpty();
-    assertThat(importCluster("paused: false, " + nodeJson("host: 'db2', maintenance: false")))
-        .containsExactly(
-            new FieldChange("paused", true, false), new FieldChange("maintenance", true, false));
+    assertThat(importCluster("paused: false, " + nodeJson("host: 'db2', maintenance: false"))).isEmpty();
   }
 
   @Test
@@ -93,11 +91,11 @@ class ImportResetsTest {
     List<FieldChange> changes = importCluster(nodeJson("host: 'db2', priority: 0"));
 
     assertThat(resetFields(changes))
-        .containsExactly("policy.max_loss_bytes", "tags", "replication_host", "promotion");
+        .containsExactly("policy.max_loss_bytes", "tags", "replication_host");
     assertThat(changes)
         .contains(
             new FieldChange("priority", 5, 0, false),
-            new FieldChange("promotion", "never", "allowed", true));
+            new FieldChange("replication_host", "lan2", "db2", true));
   }
 
   @Test

@@ -3,7 +3,7 @@ package org.failoverdashboard.faults;
 import java.util.List;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
-import org.failoverdashboard.regions.api.edits.InventoryChange;
+import org.failoverdashboard.regions.api.edits.EditPlan;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
@@ -15,9 +15,9 @@ import org.failoverdashboard.regions.api.edits.VersionedForm;
  */
 record MaintenanceEditor(StoredInventory inventory) implements InventoryEditor {
   @Override
-  public List<InventoryChange> edit(InventoryEdit edit, Options options, Actor actor) {
+  public EditPlan edit(InventoryEdit edit, Options options, Actor actor) {
     inventory.apply((InventoryEdit.Maintenance) edit, actor);
-    return List.of();
+    return new EditPlan(List.of(), List.of());
   }
 
   @Override

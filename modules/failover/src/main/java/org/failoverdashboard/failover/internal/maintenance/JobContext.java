@@ -65,7 +65,7 @@ public record JobContext(
   }
 
   void edit(InventoryEdit edit, Actor actor) {
-    editor.edit(edit, new InventoryEditor.Options(false, false), actor);
+    editor.edit(edit, InventoryEditor.Options.WRITE, actor);
   }
 
   /** Ends the maintenance that a job started. A user's maintenance stays. */

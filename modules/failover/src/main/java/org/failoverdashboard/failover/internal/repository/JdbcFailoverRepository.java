@@ -52,7 +52,8 @@ public final class JdbcFailoverRepository
           + """
           , raised as (
             update cluster set term = term + 1
-            where id = ? and term = ? and quorum_revision <= ? and not paused and exists (select from held)
+            where id = ? and term = ? and quorum_revision <= ? and topology_version <= ?
+              and not paused and exists (select from held)
               and not exists (select from operation where operation.id = ?
                               and (ended_at is not null or expires_at <= clock_timestamp()))
             returning term, set_config('synchronous_commit', 'local', true))
@@ -238,7 +239,17 @@ public final class JdbcFailoverRepository
             cluster,
             CLAIM_SQL,
             token,
-            prepend(parameters, clusterId, cluster.term(), cluster.quorumRevision(), id));
+            prepend(
+                parameters,
+                clusterId,
+                cluster.term(),
+                cluster.quorumRevision(),
+                cluster.version(),
+                id));
+    if (insertedRows == 0) {
+      // Another instance may have changed the nodes, and the next attempt needs them.
+      inventory.refresh();
+    }
     requireOneRow(insertedRows, termConflictMessage(cluster));
     FailoverClaim claim = new FailoverClaim(id, incident, term, preFailoverTopology, token, target);
     redo.recordStart(claim, RESTORE_CLAIM_SQL, prepend(parameters, term, clusterId, term));
@@ -614,6 +625,7 @@ public final class JdbcFailoverRepository
         token,
         placeholderId,
         -1L,
+        0L,
         0L,
         placeholderId,
         placeholderId,

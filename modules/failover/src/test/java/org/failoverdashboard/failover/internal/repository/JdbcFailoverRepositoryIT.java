@@ -81,6 +81,16 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   }
 
   @Test
+  void onlyAnEditOfTheNodesRefusesAClaimFromAnEarlierVersion() throws Exception {
+    long later = cluster().version() + 1;
+    control.execute("update cluster set version = %1$d, topology_version = %1$d".formatted(later));
+    assertRefused(() -> claim(first));
+
+    control.execute("update cluster set topology_version = " + cluster().version());
+    assertThat(claim(first).term()).isEqualTo(1);
+  }
+
+  @Test
   void oneInstanceLeadsUntilItReleasesTheLease() throws SQLException {
     second.renew();
     assertThat(first.leading()).isTrue();

@@ -32,6 +32,7 @@ import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.regions.api.edits.ClusterDiscovery.DiscoveredCluster;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
+import org.failoverdashboard.regions.api.edits.EditPlan;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.ReplacePolicy;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.NodeForm;
@@ -366,8 +367,10 @@ class ServersOfOthersIT {
         fake(
             InventoryEditor.class,
             (_, _, arguments) -> {
-              cluster = cluster.with(((ReplacePolicy) arguments[0]).form().or(Policy.FASTEST));
-              return List.of();
+              if (!((InventoryEditor.Options) arguments[1]).dryRun()) {
+                cluster = cluster.with(((ReplacePolicy) arguments[0]).form().or(Policy.FASTEST));
+              }
+              return new EditPlan(List.of(), List.of());
             });
     return replicationService;
   }

@@ -16,9 +16,12 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 public interface InventoryEditor {
   /**
    * @param dryRun only reports what would change
-   * @param checkServers whether to test new or changed connections before writing
+   * @param check how the servers of new nodes are checked
    */
-  record Options(boolean dryRun, boolean checkServers) {}
+  record Options(boolean dryRun, ServerCheck check) {
+    /** Saves an edit that adds no node. */
+    public static final Options WRITE = new Options(false, ServerCheck.NONE);
+  }
 
   /** Exports the whole inventory without passwords. */
   InventoryForm export();
@@ -28,15 +31,16 @@ public interface InventoryEditor {
   List<VersionedForm<ClusterForm>> clusters();
 
   /**
-   * Applies an edit and records its events atomically.
+   * Plans an edit, and saves it and its events atomically. Then cleans up the servers of deleted
+   * nodes.
    *
-   * @return the changes; for an import, also the listed objects that are unchanged
    * @throws InvalidInputException with all violations
    * @throws NotInInventoryException if the object does not exist
-   * @throws InventoryConflictException if the edit conflicts with the inventory
+   * @throws InventoryConflictException if the edit conflicts with the inventory or an operation, or
+   *     would harm a working cluster
    * @throws StaleVersionException if the object was modified concurrently
    */
-  List<InventoryChange> edit(InventoryEdit edit, Options options, Actor actor);
+  EditPlan edit(InventoryEdit edit, Options options, Actor actor);
 
   /**
    * Fired before a cluster is paused or resumed. A listener's exception cancels the change and is

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.policy.SynchronousGoal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,11 +182,10 @@ public record Cluster(
    * primary.
    */
   public List<String> eligibleStandbys(Node node) {
-    List<Node> candidates = promotableExcept(node);
-    List<Node> remoteNodes =
-        candidates.stream().filter(it -> !it.region().equals(node.region())).toList();
-    boolean remoteOnly =
-        policy.synchronousGoal() == SynchronousGoal.REGION && !remoteNodes.isEmpty();
-    return (remoteOnly ? remoteNodes : candidates).stream().map(Node::name).sorted().toList();
+    return policy
+        .synchronousGoal()
+        .eligible(
+            node.region(),
+            promotableExcept(node).stream().collect(Collectors.toMap(Node::name, Node::region)));
   }
 }

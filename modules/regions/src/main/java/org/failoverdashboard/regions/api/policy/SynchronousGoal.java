@@ -1,7 +1,9 @@
 package org.failoverdashboard.regions.api.policy;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The failure that every acknowledged commit must survive. */
@@ -20,5 +22,17 @@ public enum SynchronousGoal {
 
   public String word() {
     return name().toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * Returns the sorted names of the standbys that meet this goal.
+   *
+   * @param regionsByStandby the promotable standbys
+   */
+  public List<String> eligible(String primaryRegion, Map<String, String> regionsByStandby) {
+    List<String> all = regionsByStandby.keySet().stream().sorted().toList();
+    List<String> remote =
+        all.stream().filter(it -> !primaryRegion.equals(regionsByStandby.get(it))).toList();
+    return this == REGION && !remote.isEmpty() ? remote : all;
   }
 }

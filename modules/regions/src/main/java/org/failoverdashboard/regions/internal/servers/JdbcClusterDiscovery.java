@@ -26,6 +26,7 @@ import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.CreateCluster;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.Options;
+import org.failoverdashboard.regions.api.edits.ServerCheck;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -83,7 +84,8 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
   /** Returns the errors that creating the cluster would cause. */
   private Stream<String> dryRunErrors(ClusterForm cluster) {
     try {
-      editor.edit(new CreateCluster(cluster), new Options(true, true), DRY_RUN_ACTOR);
+      editor.edit(
+          new CreateCluster(cluster), new Options(true, ServerCheck.REQUIRED), DRY_RUN_ACTOR);
       return Stream.empty();
     } catch (InvalidInputException invalidInput) {
       return invalidInput.violations().stream()

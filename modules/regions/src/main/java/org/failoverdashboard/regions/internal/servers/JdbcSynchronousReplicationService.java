@@ -29,6 +29,7 @@ import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
+import org.failoverdashboard.regions.api.edits.ServerCheck;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -64,9 +65,6 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(15);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-
-  /** The prefix of {@code synchronous_standby_names} on a fenced node. */
-  private static final String FENCE_PREFIX = "\"failover-dashboard: nobody";
 
   private static final String STREAMING_COUNT_SQL =
       """
@@ -133,6 +131,12 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
         cluster.promotableExcept(primary).stream().map(Node::name).toList(),
         plan.streaming());
     awaitStandbys(primary, desiredCluster.eligibleStandbys(primary), 1);
+    // A running operation must refuse the new policy before any list is written.
+    editor.edit(
+        new InventoryEdit.ReplacePolicy(
+            name, InventoryEdit.ANY_VERSION, PolicyForm.of(desiredCluster.policy())),
+        new InventoryEditor.Options(true, ServerCheck.NONE),
+        actor);
     for (Node node : cluster.nodes()) {
       if (!node.equals(primary)) {
         enableOnNode(node, plan, desiredCluster);
@@ -331,7 +335,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
 
   /** A fenced node gets its previous list back when it is unfenced. */
   private static void requireNoFence(String node, String names) {
-    if (names.startsWith(FENCE_PREFIX)) {
+    if (ManagedStandbyNames.isFence(names)) {
       throw new InventoryConflictException(
           "",
           node
@@ -346,7 +350,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   }
 
   /** Leaves both settings unchanged if a user has set a different list since. */
-  private static List<String> restore(
+  static List<String> restore(
       Node node, Connection server, Map<String, @Nullable String> savedValues) throws SQLException {
     Sql.one(server, ManagedStandbyNames.TERMINATE_WRITERS_SQL, row -> row.getInt(1));
     String standbyNames = readStandbyNames(server);
@@ -390,7 +394,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
     PolicyForm policy = PolicyForm.of(change.apply(now));
     editor.edit(
         new InventoryEdit.ReplacePolicy(name, now.version(), policy),
-        new InventoryEditor.Options(false, false),
+        InventoryEditor.Options.WRITE,
         actor);
   }
 

@@ -132,12 +132,14 @@ public final class LoadTestEnvironment implements AutoCloseable {
     return dashboardServer;
   }
 
-  /** Declares every node, to be probed that often. */
+  /**
+   * Declares every node, to be probed that often. The nodes share servers, which a check refuses.
+   */
   void importInventory(int probeIntervalMs) {
     try {
       DashboardClient.of(firstInstance())
           .postYaml(
-              "/api/v1/inventory/import?dry_run=false",
+              "/api/v1/inventory/import?check=false",
               JSON.writeValueAsString(
                   InventoryDocument.build(servers, nodeCount, probeIntervalMs)));
     } catch (JsonProcessingException e) {

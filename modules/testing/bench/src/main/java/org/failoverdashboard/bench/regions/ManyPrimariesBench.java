@@ -188,7 +188,7 @@ public final class ManyPrimariesBench {
   private void startFullInstances(Path checkout, List<Cluster> inventory) {
     clusters.listen();
     List<DashboardClient> clients = controlPlane.start(checkout, SURVIVING_REGIONS);
-    clients.getFirst().postYaml("/api/v1/inventory/import?dry_run=false", toYaml(inventory));
+    clients.getFirst().postYaml("/api/v1/inventory/import?check=false", toYaml(inventory));
     if (!context.await(
         Duration.ofMinutes(5),
         Duration.ofSeconds(3),

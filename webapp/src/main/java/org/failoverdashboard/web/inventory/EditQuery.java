@@ -1,0 +1,13 @@
+package org.failoverdashboard.web.inventory;
+
+import jakarta.ws.rs.DefaultValue;
+import jakarta.ws.rs.QueryParam;
+import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
+
+/** The query parameter that every inventory edit accepts. */
+public class EditQuery {
+  @QueryParam("dry_run")
+  @DefaultValue("false")
+  @Parameter(description = "Change nothing, and return 200 with the plan, as an import does")
+  boolean dryRun;
+}
