@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -91,7 +92,7 @@ final class SettingsLoader {
     Path file = confDirectory.resolve(CONFIG_FILE_NAME);
     if (!(unprivileged && isUnreadable(file))
         && (explicitDirectory != null || !Files.notExists(file))) {
-      settings.putAll(SettingAliases.resolve(readConfigFile(file)));
+      settings.putAll(SettingAliases.resolve(readConfigFile(file, ConfigValues::parse)));
     }
     settings.putAll(SettingAliases.resolve(variables));
     int dataArgumentIndex = arguments.indexOf("--data") + 1;
@@ -106,8 +107,9 @@ final class SettingsLoader {
     // Without FAILOVER_DATA, a checkout keeps its data in the user's home directory.
     Path groupFile = DataOption.configured(settings).resolve(GroupSettings.FILE_NAME);
     if (Files.isReadable(groupFile)) {
-      settings.putAll(
-          GroupSettings.missingFrom(settings, SettingAliases.resolve(readConfigFile(groupFile))));
+      // GroupSettings quotes every value and writes no comment after it, so none is ambiguous.
+      Map<String, String> groupSettings = readConfigFile(groupFile, ConfigValues::unquote);
+      settings.putAll(GroupSettings.missingFrom(settings, SettingAliases.resolve(groupSettings)));
     }
     settings.putAll(readSecretFiles(settings, unprivileged));
     return settings;
@@ -188,7 +190,7 @@ final class SettingsLoader {
         .orElse("");
   }
 
-  private static Map<String, String> readConfigFile(Path file) {
+  private static Map<String, String> readConfigFile(Path file, UnaryOperator<String> valueParser) {
     Map<String, String> settings = new HashMap<>();
     List<String> lines = readLines(file, CONF_VARIABLE);
     for (int i = 0; i < lines.size(); i++) {
@@ -208,9 +210,15 @@ final class SettingsLoader {
                         ? "expected NAME=VALUE or a comment starting with #."
                         : "unknown setting " + settingName + "." + suggestName(settingName)));
       }
-      String value = unquote(line.substring(separatorIndex + 1).strip());
-      if (!value.isBlank()) {
-        settings.put(settingName, value);
+      try {
+        String value = valueParser.apply(line.substring(separatorIndex + 1));
+        if (!value.isBlank()) {
+          settings.put(settingName, value);
+        }
+      } catch (IllegalArgumentException ambiguous) {
+        throw new LauncherException(
+            "%s, line %d: %s %s".formatted(file, i + 1, settingName, ambiguous.getMessage()),
+            ambiguous);
       }
     }
     return settings;
@@ -297,7 +305,8 @@ final class SettingsLoader {
 
   private static List<String> readLines(Path file, String setting) {
     try {
-      return Files.readAllLines(file);
+      // Windows editors start a file with a byte-order mark.
+      return Files.readString(file).replaceFirst("^\uFEFF", "").lines().toList();
     } catch (MalformedInputException e) {
       throw new LauncherException(file + " is not valid UTF-8. Save it in that encoding.", e);
     } catch (AccessDeniedException e) {
@@ -311,13 +320,5 @@ final class SettingsLoader {
               .formatted(file, System.getProperty("user.name"), setting),
           e);
     }
-  }
-
-  private static String unquote(String value) {
-    boolean quoted =
-        value.length() > 1
-            && (value.startsWith("\"") || value.startsWith("'"))
-            && value.charAt(0) == value.charAt(value.length() - 1);
-    return quoted ? value.substring(1, value.length() - 1) : value;
   }
 }

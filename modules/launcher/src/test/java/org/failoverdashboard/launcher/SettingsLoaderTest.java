@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SettingsLoaderTest {
   private static final String KEY = "MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=";
@@ -101,6 +102,61 @@ final class SettingsLoaderTest {
         .hasMessageContaining("failover.conf, line 2: unknown setting FAILOVER_HTP_PORT");
     assertThatThrownBy(() -> loadSettings("FAILOVER_HTTP_PORT 8080", Map.of()))
         .hasMessageContaining("line 1: expected NAME=VALUE");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "hunter2 # note             | has a # after a space",
+        "hunter2\t#note             | has a # after a space",
+        "` # hunter2`               | has a # after a space",
+        "\"hunter2\" # note         | has a # after its closing quote",
+        "'hunter2' # for 'billing'  | has a # after its closing quote",
+        "\"hunter2                  | has an unclosed quote",
+        "\"hunter2\u201d            | has an unclosed quote",
+        "\u201chunter2\u201d        | is in typographic quotes",
+        "\u201ehunter2\u201c        | is in typographic quotes",
+        "hunter2\u00a0              | starts or ends with an invisible character"
+      })
+  void rejectsAmbiguousValueWithoutQuotingIt(String value, String reason) {
+    assertThatThrownBy(() -> loadSettings("\nFAILOVER_DB_PASSWORD=" + value, Map.of()))
+        .isInstanceOf(LauncherException.class)
+        .hasMessageContaining("failover.conf, line 2: FAILOVER_DB_PASSWORD " + reason)
+        .hasMessageNotContaining("hunter2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a # b", " a ", "\u201ca\u201d", "\"a", "\"a\" # b", "a\u00a0"})
+  void readsQuotedValueExactly(String value) throws IOException {
+    assertThat(loadSettings("FAILOVER_DB_PASSWORD='" + value + "'", Map.of()))
+        .containsEntry("FAILOVER_DB_PASSWORD", value);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a#b", "#a", "it's", "a\u2019b", "\"/opt/my tools/run\" now"})
+  void readsUnambiguousValueWithoutQuotes(String value) throws IOException {
+    assertThat(loadSettings("FAILOVER_DB_PASSWORD=" + value, Map.of()))
+        .containsEntry("FAILOVER_DB_PASSWORD", value);
+  }
+
+  @Test
+  void readsAnyValueThatTheGroupStored() throws IOException {
+    Files.writeString(
+        home.resolve(GroupSettings.FILE_NAME), "FAILOVER_METRICS_PASSWORD=\"a\" #b\"\n");
+
+    assertThat(loadSettings("", Map.of("FAILOVER_DATA", home.toString())))
+        .containsEntry("FAILOVER_METRICS_PASSWORD", "a\" #b");
+  }
+
+  @Test
+  void ignoresByteOrderMarkInSettingsAndSecretFiles() throws IOException {
+    Path secret = Files.writeString(home.resolve("password"), "\uFEFFs3cret\r\n");
+
+    assertThat(loadSettings("\uFEFFFAILOVER_DB_PASSWORD_FILE=" + secret + "\r\n", Map.of()))
+        .containsEntry("FAILOVER_DB_PASSWORD", "s3cret");
+    assertThat(loadSettings("\uFEFF# comment\r\n", Map.of())).isEmpty();
   }
 
   @Test

@@ -1,5 +1,7 @@
 package org.failoverdashboard.regions.internal.secrets;
 
+import static java.util.Objects.requireNonNullElse;
+
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.io.IOException;
@@ -123,8 +125,9 @@ public final class NodePasswords {
 
   private String readFirstLine(String path) {
     try (var reader = Files.newBufferedReader(files.resolve(path))) {
-      String firstLine = reader.readLine();
-      if (firstLine == null || firstLine.isEmpty()) {
+      // Windows editors start a file with a byte-order mark.
+      String firstLine = requireNonNullElse(reader.readLine(), "").replaceFirst("^\uFEFF", "");
+      if (firstLine.isEmpty()) {
         throw new MissingSecretException("the file " + path + " is empty");
       }
       return firstLine;

@@ -49,6 +49,13 @@ class NodePasswordsTest {
   }
 
   @Test
+  void ignoresByteOrderMarkInPasswordFile() throws IOException {
+    Path file = Files.writeString(directory.resolve("pw"), "\uFEFFfrom-file\r\n");
+
+    assertThat(passwords.resolve("file:" + file)).isEqualTo("from-file");
+  }
+
+  @Test
   void followsSymlinkWithinDirectory() throws IOException {
     Path version = Files.createDirectory(directory.resolve("..2026_11_30"));
     Files.writeString(version.resolve("pw"), "from-file\n");
