@@ -5,6 +5,7 @@ import jakarta.ws.rs.WebApplicationException;
 import java.sql.SQLException;
 import java.sql.SQLRecoverableException;
 import java.sql.SQLTransientException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -29,6 +30,9 @@ public final class ProblemFactory {
 
   /** The SQLSTATE of a statement that timed out or was cancelled. */
   private static final String QUERY_CANCELED_SQLSTATE = "57014";
+
+  /** The most characters of a field or a reason. Both can quote submitted text of any length. */
+  private static final int MAX_TEXT_LENGTH = 2_000;
 
   private ProblemFactory() {}
 
@@ -97,12 +101,35 @@ public final class ProblemFactory {
     return Optional.ofNullable(failure.getCause()).flatMap(ProblemFactory::of);
   }
 
+  /** Limits the size of a refusal for the API, the command line and the pages. */
   private static Problem invalidInputProblem(List<Violation> violations) {
+    List<Violation> reported = new ArrayList<>();
+    violations.stream()
+        .limit(InvalidInputException.MAX_REPORTED)
+        .forEach(it -> reported.add(new Violation(shorten(it.field()), shorten(it.reason()))));
+    int omitted = violations.size() - reported.size();
+    if (omitted > 0) {
+      reported.add(
+          new Violation(
+              "",
+              "%d more %s not shown. Correct the errors above, and try again."
+                  .formatted(omitted, omitted == 1 ? "error is" : "errors are")));
+    }
     String detail =
         violations.size() == 1
-            ? (violations.getFirst().field() + " " + violations.getFirst().reason()).strip()
+            ? (reported.getFirst().field() + " " + reported.getFirst().reason()).strip()
             : violations.size() + " fields are invalid. Nothing was changed.";
-    return Problem.of("invalid-input", 400, "Invalid input", detail).with(violations);
+    return Problem.of("invalid-input", 400, "Invalid input", detail).with(reported);
+  }
+
+  /** Removes the middle of a long text, because its end says what to do. */
+  private static String shorten(String text) {
+    if (text.codePointCount(0, text.length()) <= MAX_TEXT_LENGTH) {
+      return text;
+    }
+    return text.substring(0, text.offsetByCodePoints(0, MAX_TEXT_LENGTH / 2))
+        + "..."
+        + text.substring(text.offsetByCodePoints(text.length(), -MAX_TEXT_LENGTH / 2));
   }
 
   private static Problem conflictProblem(Violation violation) {

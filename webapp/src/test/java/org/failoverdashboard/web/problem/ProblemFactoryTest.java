@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.List;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.errors.InvalidInputException;
@@ -92,6 +93,29 @@ class ProblemFactoryTest {
     Violation violation = problemFor(parseError(yaml)).errors().getFirst();
     assertThat(violation.field()).isEqualTo(field);
     assertThat(violation.reason()).startsWith("(line 1, column ").contains(reason);
+  }
+
+  @Test
+  void listsFirstHundredErrorsAndCountsTheRest() {
+    Violation violation = new Violation("host", "is missing");
+
+    Problem problem = problemFor(new InvalidInputException(Collections.nCopies(25_000, violation)));
+
+    assertThat(problem.detail()).startsWith("25000 fields are invalid");
+    assertThat(problem.errors().size()).isEqualTo(101);
+    assertThat(problem.errors().getLast().reason()).startsWith("24900 more errors are not shown");
+    assertThat(problemFor(new InvalidInputException(Collections.nCopies(100, violation))).errors())
+        .containsOnly(violation);
+  }
+
+  @Test
+  void shortensErrorThatQuotesHugeValue() {
+    String value = "x".repeat(500_000);
+
+    Problem problem = problemFor(new InvalidInputException(value, "was " + value + ". Fix it"));
+
+    assertThat(problem.toString().length()).isLessThan(10_000);
+    assertThat(problem.errors().getFirst().reason()).startsWith("was x").endsWith("x. Fix it");
   }
 
   @Test

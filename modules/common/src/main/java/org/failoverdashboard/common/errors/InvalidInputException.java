@@ -7,6 +7,9 @@ import java.util.stream.Collectors;
 public class InvalidInputException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
+  /** The most violations that a message or a response lists. */
+  public static final int MAX_REPORTED = 100;
+
   /**
    * One validation error.
    *
@@ -20,6 +23,7 @@ public class InvalidInputException extends RuntimeException {
   public InvalidInputException(List<Violation> violations) {
     super(
         violations.stream()
+            .limit(MAX_REPORTED)
             .map(violation -> violation.field() + ": " + violation.reason())
             .collect(Collectors.joining("; ")));
     this.violations = List.copyOf(violations);
