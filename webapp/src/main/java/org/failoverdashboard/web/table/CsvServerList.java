@@ -16,15 +16,18 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
+import org.failoverdashboard.common.text.TypographicQuotes;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.web.yaml.DocumentDecoder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +86,9 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
    */
   record Gap(String cluster, String node, Violation violation) {}
 
+  /** A region and the first line that gives its coordinates. */
+  private record RegionRow(RegionForm region, int line) {}
+
   /** Whether a text is a list of servers rather than YAML, though maybe with unknown headers. */
   public static boolean isServerList(String text) {
     return looksLikeCsv(text) || parseSheet(text).isPresent();
@@ -91,7 +97,7 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
   /** The first line that is no remark has values between separators, and no key as YAML has. */
   private static boolean looksLikeCsv(String text) {
     return text.lines()
-        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        .filter(line -> !line.isBlank() && !line.stripLeading().startsWith("#"))
         .findFirst()
         .filter(line -> line.chars().anyMatch(it -> SEPARATORS.indexOf(it) >= 0))
         .filter(line -> line.chars().noneMatch(it -> ":{[".indexOf(it) >= 0))
@@ -112,7 +118,7 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
                         + ServerListColumn.listNames()));
     List<Violation> violations = new ArrayList<>();
     Map<String, List<NodeForm>> nodesByCluster = new LinkedHashMap<>();
-    Map<String, RegionForm> regions = new LinkedHashMap<>();
+    Map<String, RegionRow> regions = new LinkedHashMap<>();
     List<Gap> gaps = new ArrayList<>();
     Map<String, Integer> lines = new HashMap<>();
     Map<String, Integer> clusterIndexes = new HashMap<>();
@@ -120,7 +126,7 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
     for (CsvRow row : sheet.rows()) {
       if (row.open()) {
         violations.add(new Violation("", "(line " + row.line() + ") has an unclosed quote"));
-      } else if (row.isWiderThan(sheet.width())) {
+      } else if (row.width() > sheet.width()) {
         violations.add(
             new Violation(
                 "",
@@ -128,11 +134,14 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
                     + row.line()
                     + ") has more cells than the header row. Quote values that contain"
                     + " the separator, or add a remark column for notes"));
-      } else if (!row.isEmpty()) {
+      } else if (row.width() > 0) {
         Cells cells = new Cells(row, sheet.columns(), violations);
+        if (!cells.checkSyntax()) {
+          continue;
+        }
         cells
             .parseRegion()
-            .filter(region -> regions.putIfAbsent(region.code() + "", region) == null)
+            .filter(region -> cells.addRegion(region, regions))
             .ifPresent(_ -> lines.put("regions[%d]".formatted(regions.size() - 1), row.line()));
         String cluster = requireNonNullElse(cells.name(ServerListColumn.CLUSTER), "");
         NodeForm node = cells.parseNode();
@@ -149,13 +158,13 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
             .forEach(gap -> gaps.add(new Gap(cluster, node.name() + "", gap)));
       }
     }
-    if (nodesByCluster.isEmpty()) {
+    if (nodesByCluster.isEmpty() && violations.isEmpty()) {
       violations.add(new Violation("", "There is no server below the headers."));
     }
     InvalidInputException.throwIfAny(violations);
     return new CsvServerList(
         new InventoryForm(
-            regions.isEmpty() ? null : List.copyOf(regions.values()),
+            regions.isEmpty() ? null : regions.values().stream().map(RegionRow::region).toList(),
             nodesByCluster.entrySet().stream()
                 .map(cluster ->
                     new ClusterForm(cluster.getKey(), null, null, null, cluster.getValue()))
@@ -298,17 +307,17 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
 
   private static Optional<Sheet> findHeader(List<CsvRow> rows) {
     for (int i = 0; i < Math.min(rows.size(), MAX_HEADER_ROW); i++) {
+      CsvRow row = rows.get(i);
       List<Optional<ServerListColumn>> headers =
-          rows.get(i).cells().stream().map(ServerListColumn::fromHeader).toList();
+          IntStream.range(0, row.width())
+              .mapToObj(row::cell)
+              .map(ServerListColumn::fromHeader)
+              .toList();
       if (headers.contains(Optional.of(ServerListColumn.CLUSTER))
           && (headers.contains(Optional.of(ServerListColumn.HOST))
               || headers.contains(Optional.of(ServerListColumn.NODE)))) {
-        CsvRow row = rows.get(i);
-        int width = row.cells().size();
-        while (!row.isWiderThan(width - 1)) {
-          width--;
-        }
-        return Optional.of(new Sheet(parseColumns(row), width, rows.subList(i + 1, rows.size())));
+        return Optional.of(
+            new Sheet(parseColumns(row), row.width(), rows.subList(i + 1, rows.size())));
       }
     }
     return Optional.empty();
@@ -318,15 +327,19 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
   private static Map<ServerListColumn, Integer> parseColumns(CsvRow headers) {
     Map<ServerListColumn, Integer> columnIndexes = new EnumMap<>(ServerListColumn.class);
     List<Violation> violations = new ArrayList<>();
-    for (int i = 0; i < headers.cells().size(); i++) {
+    String line = "(line " + headers.line() + ") ";
+    String unknownColumn =
+        line + "is not a known column; valid columns: " + ServerListColumn.listNames();
+    for (int i = 0; i < headers.sources().size(); i++) {
       String header = headers.cell(i);
       ServerListColumn column = ServerListColumn.fromHeader(header).orElse(null);
-      String line = "(line " + headers.line() + ") ";
       if (column == null && !header.isEmpty()) {
         violations.add(
             new Violation(
                 header,
-                line + "is not a known column; valid columns: " + ServerListColumn.listNames()));
+                DocumentDecoder.hasInvalidCharacter(header)
+                    ? line + DocumentDecoder.INVALID_CHARACTER_REASON
+                    : unknownColumn));
       } else if (column != null
           && columnIndexes.putIfAbsent(column, i) != null
           && column != ServerListColumn.REMARK) {
@@ -344,6 +357,41 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
       Integer columnIndex = columns.get(column);
       String text = columnIndex == null ? "" : row.cell(columnIndex);
       return text.isEmpty() ? null : text;
+    }
+
+    /** Checks that each cell has one meaning. Remarks are not read, so they may hold anything. */
+    private boolean checkSyntax() {
+      int violationsBefore = wrong.size();
+      columns.forEach((column, index) -> {
+        if (column != ServerListColumn.REMARK) {
+          findSyntaxError(index).ifPresent(reason -> addViolation(column, reason));
+        }
+      });
+      return wrong.size() == violationsBefore;
+    }
+
+    private Optional<String> findSyntaxError(int index) {
+      if (DocumentDecoder.hasInvalidCharacter(row.source(index))) {
+        return Optional.of(DocumentDecoder.INVALID_CHARACTER_REASON);
+      }
+      if (row.hasTextAfterQuote(index)) {
+        return Optional.of(
+            "continues after its closing quote. Put the whole value in quotes, and double each"
+                + " quote inside it");
+      }
+      return TypographicQuotes.enclose(row.source(index))
+          ? Optional.of(
+              "is in typographic quotes. Use straight quotes instead, or add them around the"
+                  + " value if the typographic quotes are part of it")
+          : Optional.empty();
+    }
+
+    /** Unlike other values, a quoted password keeps its leading and trailing whitespace. */
+    private @Nullable String parsePassword() {
+      Integer columnIndex = columns.get(ServerListColumn.PASSWORD);
+      return columnIndex == null || row.cell(columnIndex).isEmpty()
+          ? null
+          : row.exactCell(columnIndex);
     }
 
     /** Names exist in lower case only; spreadsheets like to begin with a capital. */
@@ -438,6 +486,18 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
               new RegionForm(name(ServerListColumn.REGION), null, latitude, longitude, null, null));
     }
 
+    /** Returns whether the region is new. A later row must not give it other coordinates. */
+    private boolean addRegion(RegionForm region, Map<String, RegionRow> regions) {
+      RegionRow first = regions.putIfAbsent(region.code() + "", new RegionRow(region, row.line()));
+      if (first != null && region.code() != null && !first.region().equals(region)) {
+        addViolation(
+            ServerListColumn.REGION,
+            "'%s' has other coordinates in line %d. Use the same coordinates, or give them only once"
+                .formatted(region.code(), first.line()));
+      }
+      return first == null;
+    }
+
     /**
      * Builds a node, named after the first label of its host by default. A name with a dot is
      * treated as a host.
@@ -477,7 +537,7 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
           parseBoolean(ServerListColumn.MAINTENANCE),
           text(ServerListColumn.DATABASE),
           text(ServerListColumn.USER),
-          text(ServerListColumn.PASSWORD),
+          parsePassword(),
           text(ServerListColumn.PASSWORD_REFERENCE),
           null);
     }

@@ -2,7 +2,6 @@ package org.failoverdashboard.web.yaml;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.text.TypographicQuotes;
 import org.yaml.snakeyaml.LoaderOptions;
 
 /** Reads and writes the inventory as YAML. Aliases are rejected to prevent expansion attacks. */
@@ -34,7 +34,6 @@ public final class InventoryYaml {
           .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
           .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();
   private static final ObjectReader READER = YAML.readerFor(ConfigurationDocument.class);
   private static final ObjectWriter WRITER = YAML.writerFor(ConfigurationDocument.class);
@@ -45,28 +44,27 @@ public final class InventoryYaml {
     LoaderOptions loaderOptions = new LoaderOptions();
     loaderOptions.setNestingDepthLimit(MAX_NESTING_DEPTH);
     loaderOptions.setAllowDuplicateKeys(false);
-    return YAMLFactory.builder()
-        .loaderOptions(loaderOptions)
-        .stringQuotingChecker(new Quoting())
-        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-        .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
-        .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
-        .enable(YAMLGenerator.Feature.ALWAYS_QUOTE_NUMBERS_AS_STRINGS)
-        .build();
+    return new NoOctalYamlFactory(
+        YAMLFactory.builder()
+            .loaderOptions(loaderOptions)
+            .stringQuotingChecker(new Quoting())
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
+            .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
+            .enable(YAMLGenerator.Feature.ALWAYS_QUOTE_NUMBERS_AS_STRINGS));
   }
 
   /**
    * @throws JsonProcessingException when it is not YAML, or not an inventory
-   * @throws InvalidInputException when it is empty, uses anchors, or holds what no eye sees
+   * @throws InvalidInputException when it fails the {@link YamlChecks} or has invisible errors
    */
   public static ConfigurationDocument read(String document) throws IOException {
     String normalizedText = Whitespace.normalize(document);
-    try {
-      if (isEmpty(normalizedText)) {
-        throw new InvalidInputException(
-            "", "The document is empty. Check that you chose the right file.");
-      }
-      return READER.readValue(normalizedText);
+    try (YAMLParser checkParser = YAML.getFactory().createParser(normalizedText);
+        YAMLParser parser = YAML.getFactory().createParser(normalizedText)) {
+      YamlChecks.check(checkParser, normalizedText);
+      YamlChecks.nextDocument(parser);
+      return READER.readValue(parser);
     } catch (UnrecognizedPropertyException unknownProperty) {
       // Where a no-break space follows the colon, the value belongs to the key.
       int line = unknownProperty.getLocation().getLineNr();
@@ -92,43 +90,6 @@ public final class InventoryYaml {
   }
 
   /**
-   * Looks through the whole document, which refuses aliases wherever they stand, and typographic
-   * quotes that would become part of a password.
-   */
-  private static boolean isEmpty(String document) throws IOException {
-    int[] codePoints = document.codePoints().toArray();
-    boolean documentEmpty = true;
-    try (YAMLParser parser = YAML.getFactory().createParser(document)) {
-      for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
-        documentEmpty &= token == JsonToken.VALUE_NULL;
-        if (parser.isCurrentAlias()) {
-          int lineNumber = parser.currentTokenLocation().getLineNr();
-          throw new InvalidInputException(
-              "",
-              "(line "
-                  + lineNumber
-                  + ") uses a YAML alias, which is not supported; replace it with its value");
-        }
-        if (token == JsonToken.VALUE_STRING
-            && "password".equals(parser.currentName())
-            && Whitespace.hasSmartQuotes(parser.getText())
-            && codePoints[(int) parser.currentTokenLocation().getCharOffset()]
-                == parser.getText().codePointAt(0)) {
-          int lineNumber = parser.currentTokenLocation().getLineNr();
-          throw new InvalidInputException(
-              "",
-              "(line "
-                  + lineNumber
-                  + ") has a password in typographic quotes; use straight quotes instead,"
-                  + " or add them around the value if the typographic quotes are part of"
-                  + " the password");
-        }
-      }
-    }
-    return documentEmpty;
-  }
-
-  /**
    * Which texts stand in quotes. YAML 1.1 reads more of them as numbers than Jackson's own rule
    * knows: {@code .nan}, {@code ._1}, {@code 1:1.0}; unquoted they would not be read back as what
    * they were.
@@ -139,7 +100,9 @@ public final class InventoryYaml {
 
     @Override
     public boolean needToQuoteValue(String value) {
-      return super.needToQuoteValue(value) || NUMBER_PATTERN.matcher(value).matches();
+      return super.needToQuoteValue(value)
+          || NUMBER_PATTERN.matcher(value).matches()
+          || TypographicQuotes.enclose(value);
     }
   }
 
@@ -153,9 +116,6 @@ public final class InventoryYaml {
         Pattern.compile("^[\\t \u00A0]*(?:-[\\t \u00A0]+)*(?:[A-Za-z_]+:[\\t \u00A0]+)?");
     private static final Pattern MIXED_INDENT_PATTERN =
         Pattern.compile("^(?: +\\t|\\t+ )[\\t ]*[^\\s#]");
-
-    private static final Pattern SMART_QUOTES_PATTERN =
-        Pattern.compile("(?s)[\u2018-\u201F\u00AB].*[\u2018-\u201F\u00BB]");
 
     private Whitespace() {}
 
@@ -172,11 +132,6 @@ public final class InventoryYaml {
         normalizedText.append(line, structureEnd, line.length());
       }
       return normalizedText.toString();
-    }
-
-    /** As a word processor makes them of straight ones, in English, German or French. */
-    static boolean hasSmartQuotes(String value) {
-      return SMART_QUOTES_PATTERN.matcher(value).matches();
     }
 
     /** Names what an eye does not see in a document that cannot be read. */

@@ -1,9 +1,12 @@
 package org.failoverdashboard.web.table;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.failoverdashboard.common.errors.InvalidInputException;
@@ -13,6 +16,7 @@ import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.web.yaml.DocumentDecoder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -117,6 +121,9 @@ class CsvServerListTest {
         "cluster,host,remark    | a,db1,\"19 in | (line 2) has an unclosed quote",
         "cluster,host,password  | a,db1,p,q     | (line 2) has more cells than the header",
         "cluster,host,password, | a,db1,p,q     | (line 2) has more cells than the header",
+        "cluster,host,password  | a,db1,\"p\"q  | password: (line 2) continues after its closing",
+        "cluster,host,password  | a,db1,\"p\"q\" | password: (line 2) continues after its closing",
+        "cluster,host,password  | a,db1,\u201cp\u201d | password: (line 2) is in typographic quotes",
         "cluster,host           | ,             | There is no server below the headers",
         "cluster,host,latitude  | a,db1,north   | (line 2) must be degrees"
       })
@@ -263,6 +270,8 @@ class CsvServerListTest {
     assertThat(CsvServerList.isServerList("clusters:\n  - {name: a, nodes: [{name: b, host: c}]}"))
         .isFalse();
     assertThat(CsvServerList.isServerList("")).isFalse();
+    assertThat(CsvServerList.isServerList("# Inventory\n  # billing, orders\nclusters: []"))
+        .isFalse();
   }
 
   @Test
@@ -280,5 +289,75 @@ class CsvServerListTest {
                   throw new InvalidInputException("clusters[0].name", "is invalid");
                 }))
         .hasMessageContainingAll("cluster", "(line 2) 'billing' is invalid");
+  }
+
+  @Test
+  void onlyQuotedPasswordKeepsItsSpaces() {
+    String list =
+        """
+        cluster,host,password
+        "billing "," db1 "," secret "
+        billing, db2, " a""b " \s
+        billing, db3, secret\s
+        billing,db4,""
+        billing,db5,"\u201ca\u201d"
+        """;
+
+    assertThat(billingNodes(list))
+        .extracting(NodeForm::host, NodeForm::password)
+        .containsExactly(
+            tuple("db1", " secret "),
+            tuple("db2", " a\"b "),
+            tuple("db3", "secret"),
+            tuple("db4", null),
+            tuple("db5", "\u201ca\u201d"));
+  }
+
+  @Test
+  void rejectsTwoCoordinatesForOneRegion() {
+    String list = "cluster,host,region,lat,lon\na,x,fra,50.1,8.7\na,y,fra,,\na,z,FRA,%s,8.7";
+
+    assertThat(read(list.formatted("50.10")).regions()).hasSize(1);
+    assertThatThrownBy(() -> read(list.formatted("48.1")))
+        .hasMessageContaining("region: (line 4) 'fra' has other coordinates in line 2");
+  }
+
+  private static String savedInLegacyCodePage(String text) {
+    return DocumentDecoder.of(text.getBytes(ISO_8859_1));
+  }
+
+  @Test
+  void acceptsAnythingInTitleAndRemarks() {
+    String list = "Server M\u00fcnchen;;\r\nCluster;Note;Host\r\nbilling;\"B\" Caf\u00e9;db1\r\n";
+
+    assertThat(billingNodes(savedInLegacyCodePage(list)))
+        .extracting(NodeForm::host)
+        .containsExactly("db1");
+  }
+
+  @Test
+  void rejectsLegacyCodePageInValuesAndHeaders() {
+    assertThatThrownBy(() -> read(savedInLegacyCodePage("cluster;host;password\na;db1;gr\u00fcn")))
+        .hasMessage(
+            "password: (line 2) contains a character that is not valid UTF-8;"
+                + " save the document as UTF-8");
+    assertThatThrownBy(() -> read(savedInLegacyCodePage("cluster;host;R\u00f4le\na;db1;primary")))
+        .hasMessageContaining("(line 1) contains a character that is not valid UTF-8");
+  }
+
+  /** Quadratic parsing takes minutes for each of these lists. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "cluster,host,note%s\nbilling,db1|,",
+        "cluster,host,note\nbilling,db1,a%sb| ",
+        "cluster,host,note\nbilling,db1,a%sb|\""
+      })
+  void readsLongRunsOfOneCharacterQuickly(String layoutAndCharacter) {
+    String[] parts = layoutAndCharacter.split("\\|", 2);
+    String list = parts[0].formatted(parts[1].repeat(1_000_000));
+
+    assertThat(assertTimeoutPreemptively(Duration.ofSeconds(10), () -> billingNodes(list)))
+        .hasSize(1);
   }
 }

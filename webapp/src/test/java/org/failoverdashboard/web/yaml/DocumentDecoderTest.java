@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.charset.Charset;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.junit.jupiter.api.Test;
@@ -28,10 +29,17 @@ class DocumentDecoderTest {
   }
 
   @Test
-  void rejectsLegacyCodePage() {
-    assertThatThrownBy(() -> DocumentDecoder.of(TEXT.getBytes(ISO_8859_1)))
+  void rejectsLegacyCodePageInYamlValue() {
+    assertThatThrownBy(() -> InventoryYaml.read(DocumentDecoder.of(TEXT.getBytes(ISO_8859_1))))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("(line 2) contains a character that is not valid UTF-8");
+  }
+
+  @Test
+  void acceptsLegacyCodePageInYamlComment() throws IOException {
+    byte[] document = "# S\u00e3o Paulo\nregions: [{code: sa-east-1}]".getBytes(ISO_8859_1);
+
+    assertThat(InventoryYaml.read(DocumentDecoder.of(document)).regions()).hasSize(1);
   }
 
   @Test

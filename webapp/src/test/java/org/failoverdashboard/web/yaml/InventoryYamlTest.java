@@ -19,6 +19,7 @@ import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class InventoryYamlTest {
@@ -179,7 +180,78 @@ class InventoryYamlTest {
   @Test
   void rejectsFileWithSecondYamlDocument() {
     assertThatThrownBy(() -> read("regions: []\n---\nclusters: []\n"))
-        .isInstanceOf(JsonProcessingException.class);
+        .isInstanceOf(InvalidInputException.class)
+        .hasMessageContaining("(line 3) starts a second YAML document");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"%s---\n", "---\n%s...\n---\n# end", "---\n# start\n---\n%s"})
+  void skipsEmptyYamlDocuments(String layout) throws IOException {
+    String inventory = "regions: [{code: eu-west-1}]\n";
+
+    assertThat(read(layout.formatted(inventory))).isEqualTo(read(inventory));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "cluster,host\na,db1\n",
+        "cluster\thost\r\na\tdb1\r\n",
+        "\"cluster\",\"host\"\n\"a\",\"db1\"\n",
+        "cluster;host;note\na;db1;rack: 7\n"
+      })
+  void namesTheFormatOptionForServerList(String csv) {
+    assertThatThrownBy(() -> read(csv)).hasMessageContaining("--format csv");
+  }
+
+  private static String nodeWith(String field) {
+    return "clusters:\n  - nodes:\n      - " + field + "\n";
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "password: !hunter2             | has a value that starts with & or !",
+        "password: !my hunter2          | has a value that starts with & or !",
+        "password: ! hunter2            | has a value that starts with & or !",
+        "password: &hunter2             | has a value that starts with & or !",
+        "password: &my hunter2          | has a value that starts with & or !",
+        "password: *hunter2             | uses a YAML alias",
+        "password: #hunter2             | has an empty password; put it in quotes",
+        "password: \u00bbhunter2\u00ab  | has a value in typographic quotes",
+        "user: \u201chunter2\u201d      | has a value in typographic quotes"
+      })
+  void rejectsAmbiguousValueWithoutQuotingIt(String field, String reason) {
+    assertThatThrownBy(() -> read(nodeWith(field)))
+        .isInstanceOf(InvalidInputException.class)
+        .hasMessageContaining("(line 3) " + reason)
+        .hasMessageNotContaining("hunter2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"007", "!a b", "&a", "*a", "#a", "@a", " a # b ", "\u201ca\u201d"})
+  void readsQuotedPasswordExactly(String password) throws IOException {
+    for (String field : List.of("password: '%s'", "password: \"%s\"", "password: !!str '%s'")) {
+      assertThat(read(nodeWith(field.formatted(password))).clusters())
+          .flatExtracting(ClusterForm::nodes)
+          .extracting(NodeForm::password)
+          .containsExactly(password);
+    }
+  }
+
+  @Test
+  void textKeepsLeadingZerosWithoutQuotes() throws IOException {
+    assertThat(read(nodeWith("{name: 01, password: 007}")).clusters())
+        .flatExtracting(ClusterForm::nodes)
+        .extracting(node -> node.name() + " " + node.password())
+        .containsExactly("01 007");
+  }
+
+  @Test
+  void readsZeroAndDecimalFractions() throws IOException {
+    assertThat(read("regions: [{latitude: 0, longitude: 08.5}]").regions())
+        .containsExactly(new RegionForm(null, null, 0.0, 8.5, null, null));
   }
 
   @Test
