@@ -232,6 +232,8 @@ case $1 in
     touch "$own/failover.conf"
     printf '%s=%q\n' address "$3" logs "$4" cluster "${5-}" version "${6-}" >"$own/settings"
     printf '%s\n' '127.0.0.1 localhost' "$3 $host" >"$own/etc/hosts"
+    # Edits use these names as another spelling of a node's address.
+    for node in {1..3}.{11..85}; do echo "10.0.$node db-${node/./-}"; done >>"$own/etc/hosts"
     truncate -s 3G "$own/disk"
     mkfs.ext4 -q -m 0 -N 40000 -J size=16 "$own/disk"
     exec "$script" boot "$host"

@@ -80,12 +80,17 @@ public final class DashboardClient {
 
   /** Puts a JSON document in the place of the version that was seen. */
   public Answer replace(String path, String version, String json) {
+    return sendIfMatch("PUT", path, version, json);
+  }
+
+  /** Sends a request that applies only to the given version. */
+  public Answer sendIfMatch(String method, String path, String version, String json) {
     return exchange(
         requestBuilder(path)
             .header("Accept", "application/json")
             .header("Content-Type", "application/json")
             .header("If-Match", version)
-            .PUT(BodyPublishers.ofString(json)));
+            .method(method, BodyPublishers.ofString(json)));
   }
 
   private HttpRequest.Builder requestBuilder(String path) {

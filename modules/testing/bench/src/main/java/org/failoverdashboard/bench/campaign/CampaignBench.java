@@ -20,13 +20,14 @@ import picocli.CommandLine.Option;
  */
 public final class CampaignBench {
   private static final String USAGE =
-      "Usage: ./failover bench campaign [--seed N,...] [--rounds N] [--from-round N] [--instances 3|1] [--release DIR]. Give up to eight seeds of up to six digits.";
+      "Usage: ./failover bench campaign [--seed N,...] [--rounds N] [--from-round N] [--instances 3|1] [--no-edits] [--release DIR]. Give up to eight seeds of up to six digits.";
 
   private final CommandContext context;
   private final List<Shape> shapes;
   private final int instances;
   private final int firstRound;
   private final int rounds;
+  private final boolean withEdits;
   private final String command;
   private final Path logs;
   private final List<ClusterRounds.Result> results = new CopyOnWriteArrayList<>();
@@ -37,6 +38,7 @@ public final class CampaignBench {
     instances = options.instances;
     firstRound = options.fromRound;
     rounds = options.rounds;
+    withEdits = !options.noEdits;
     if (!seeds.matches("\\d{1,6}(,\\d{1,6}){0,7}") || (instances != 1 && instances != 3)) {
       throw new LauncherException(USAGE);
     }
@@ -45,6 +47,7 @@ public final class CampaignBench {
     command =
         "./failover bench campaign --instances "
             + instances
+            + (withEdits ? "" : " --no-edits")
             + (release.isEmpty() ? "" : " --release '" + release + "'")
             + (firstRound == 1 ? "" : " --from-round " + firstRound);
     logs =
@@ -67,6 +70,9 @@ public final class CampaignBench {
 
     @Option(names = "--rounds")
     int rounds = 10;
+
+    @Option(names = "--no-edits")
+    boolean noEdits;
 
     @Option(names = "--release")
     String release = "";
@@ -128,7 +134,7 @@ public final class CampaignBench {
     if (results.stream().anyMatch(result -> result.seed() == seed && !result.healed())) {
       return;
     }
-    ClusterRounds.Result result = cluster.play(round, logs);
+    ClusterRounds.Result result = cluster.play(round, withEdits, logs);
     results.add(result);
     StringBuilder report =
         new StringBuilder(
@@ -140,6 +146,7 @@ public final class CampaignBench {
                     result.seconds(),
                     result.promotions(),
                     String.join("; ", result.actions())));
+    result.edits().forEach(edit -> report.append("\n    ").append(edit));
     if (!result.violations().isEmpty()) {
       result.violations().forEach(violation -> report.append("\n  ").append(violation));
       // The other seeds matter in a group, because they inject faults into its members.

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import org.failoverdashboard.bench.campaign.EditKind.Effect;
 import org.failoverdashboard.bench.campaign.Evidence.Fault;
 import org.failoverdashboard.bench.campaign.Evidence.Incident;
 import org.failoverdashboard.bench.campaign.Evidence.Notification;
@@ -117,6 +118,9 @@ final class Checker {
       case NOTIFICATION -> unreportedOutages();
       case NO_NEEDLESS_FAILOVER -> needlessFailovers();
       case NO_NEEDLESS_COPY -> needlessCopies();
+      case EDIT_KEEPS_COMMITS -> new EditChecker(evidence).stoppedCommits();
+      case EDIT_KEEPS_SAFEGUARDS -> new EditChecker(evidence).droppedSafeguards();
+      case EDIT_RESPONSE -> new EditChecker(evidence).badResponses();
       case HEALS -> Stream.of(evidence.outcome().unhealed()).filter(reason -> !reason.isEmpty());
     };
   }
@@ -149,8 +153,9 @@ final class Checker {
     return isAsynchronous()
         && (write.route() == Route.DIRECT || write.route() == Route.RELOADED_SESSION)
         && isBySecondWriter(write)
-        && evidence.faults().stream()
-            .anyMatch(fault -> fault.overlaps(write.start() - 20_000, write.start()));
+        && (evidence.faults().stream()
+            .anyMatch(fault -> fault.overlaps(write.start() - 20_000, write.start()))
+            || evidence.editsInEffect(write.start() - 20_000, write.start()).anyMatch(edit -> edit.kind().preventsFencing()));
   }
 
   private boolean isAsynchronous() {
@@ -250,10 +255,18 @@ final class Checker {
   private Stream<String> failedPredictions() {
     return evidence.predictions().stream()
         .filter(prediction -> !prediction.fulfilled() && isSingle(prediction.fault()))
+        .filter(prediction -> !losesProtectionDuring(prediction.fault()))
         .map(prediction ->
             "writes did not resume after %s of %s, despite: %s"
                 .formatted(
                     prediction.fault().kind(), prediction.fault().hosts(), prediction.statement()));
+  }
+
+  /** A prediction must already reflect the edits that precede its fault. */
+  private boolean losesProtectionDuring(Fault fault) {
+    return evidence
+        .editsInEffect(fault.start(), fault.end())
+        .anyMatch(edit -> edit.start() >= fault.start() && edit.kind().effect != Effect.NONE);
   }
 
   private boolean isSingle(Fault fault) {
@@ -283,7 +296,11 @@ final class Checker {
         gap.length() - reported
             > TOLERANCE + RecordingClients.INTERVAL_MILLIS + (startsAbruptly ? 0 : STALL_DETECTION);
     boolean tooLong = reported - gap.length() > TOLERANCE + ROUTE_CHECK_INTERVAL;
-    return tooShort || tooLong
+    boolean clusterDeleted =
+        evidence
+            .editsInEffect(gap.start(), gap.end())
+            .anyMatch(edit -> edit.kind() == EditKind.DELETE_CLUSTER);
+    return (tooShort && !clusterDeleted) || tooLong
         ? Stream.of("%d ms were reported, but %s".formatted(reported, describe(gap)))
         : Stream.empty();
   }
@@ -340,6 +357,10 @@ final class Checker {
   private Stream<String> unreportedOutages() {
     return gaps.stream()
         .filter(gap -> gap.length() > NOTIFICATION_LIMIT)
+        .filter(gap ->
+            evidence
+                .editsInEffect(gap.start(), gap.start() + NOTIFICATION_LIMIT)
+                .noneMatch(edit -> edit.kind().suppressesAlerts()))
         .filter(gap ->
             evidence.notifications().stream()
                 .noneMatch(alert ->

@@ -7,7 +7,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.failoverdashboard.bench.campaign.Evidence.Outcome;
 import org.failoverdashboard.bench.campaign.Evidence.Write;
@@ -28,6 +30,7 @@ final class ClusterRounds implements AutoCloseable {
       int round,
       long seconds,
       List<String> actions,
+      List<String> edits,
       long promotions,
       long commits,
       List<Violation> violations,
@@ -44,6 +47,7 @@ final class ClusterRounds implements AutoCloseable {
   private final RecordingClients clients;
   private final Workload workload;
   private final Claims claims;
+  private final SavedInventory saved;
   private final Map<Host, LogTail> serverLogs = new LinkedHashMap<>();
   private final Set<Host> rebuilt = new HashSet<>();
   private long checkedUntil;
@@ -57,6 +61,7 @@ final class ClusterRounds implements AutoCloseable {
     clients = new RecordingClients(workers);
     workload = new Workload(servers, installation);
     claims = new Claims(installation, shape().cluster());
+    saved = SavedInventory.read(installation, servers);
     primary = servers.nodes().getFirst();
   }
 
@@ -68,7 +73,7 @@ final class ClusterRounds implements AutoCloseable {
     clients.start(servers, installation);
     workload.start(workers);
     claims.start(workers);
-    String problem = awaitHealing();
+    String problem = awaitHealing(editor(EditPlan.NONE));
     if (!problem.isEmpty()) {
       throw new LauncherException("Seed " + shape().seed() + " cannot start, because " + problem);
     }
@@ -76,14 +81,19 @@ final class ClusterRounds implements AutoCloseable {
     checkedUntil = workers.now();
   }
 
-  Result play(int round, Path logs) {
+  Result play(int round, boolean withEdits, Path logs) {
     long start = checkedUntil;
     rebuilt.clear();
     FaultInjector injector = new FaultInjector(installation, servers, clients, claims, primary);
-    workload.prepareRound();
-    injector.run(RoundPlan.of(shape().seed(), round, installation.isGroup()));
-    workload.endRound();
-    String unhealed = awaitHealing();
+    RoundPlan plan = RoundPlan.of(shape().seed(), round, installation.isGroup());
+    EditInjector editor = editor(withEdits ? EditPlan.of(shape().seed(), round, plan) : EditPlan.NONE);
+    String unhealed = editor.editBeforeFaults() ? awaitHealing(editor) : "";
+    if (unhealed.isEmpty()) {
+      unhealed = injectAndHeal(injector, plan, editor);
+    }
+    if (unhealed.isEmpty() && editor.editAfterFaults()) {
+      unhealed = awaitHealing(editor);
+    }
 
     Timeline timeline = new Timeline();
     Outcome outcome = inspectServers(unhealed, timeline);
@@ -94,6 +104,7 @@ final class ClusterRounds implements AutoCloseable {
             start,
             checkedUntil,
             installation.faults().since(start, servers.nodes()),
+            editor.edits(),
             clients.writesSince(start),
             clients.readsSince(start),
             claims.statusesSince(start),
@@ -107,7 +118,7 @@ final class ClusterRounds implements AutoCloseable {
     Path file = logs.resolve("seed-%d-round-%d.txt".formatted(shape().seed(), round));
     timeline.write(
         file,
-        Stream.of(List.of(shape()), injector.actions(), violations)
+        Stream.of(List.of(shape()), injector.actions(), editor.outcomes(), violations)
             .flatMap(List::stream)
             .map(Object::toString)
             .toList());
@@ -116,10 +127,31 @@ final class ClusterRounds implements AutoCloseable {
         round,
         (checkedUntil - start) / 1_000,
         injector.actions(),
+        editor.outcomes(),
         outcome.promotions(),
         evidence.writes().stream().filter(Write::acknowledged).count(),
         violations,
         file.toString());
+  }
+
+  private EditInjector editor(EditPlan plan) {
+    return new EditInjector(installation, servers, clients, saved, plan);
+  }
+
+  /** Edits continue during the healing, because that is when a former primary rejoins. */
+  private String injectAndHeal(FaultInjector injector, RoundPlan plan, EditInjector editor) {
+    AtomicReference<String> unhealed = new AtomicReference<>("");
+    workload.prepareRound();
+    Runnable faults =
+        () -> {
+          injector.run(plan);
+          workload.endRound();
+          editor.faultsEnded();
+          unhealed.set(awaitHealing(editor));
+          editor.healingEnded();
+        };
+    Workers.inParallel(List.of(editor.editDuringFaults(), faults), Runnable::run);
+    return Objects.requireNonNull(unhealed.get());
   }
 
   private Outcome inspectServers(String unhealed, Timeline timeline) {
@@ -142,12 +174,18 @@ final class ClusterRounds implements AutoCloseable {
   }
 
   /** Returns what is still wrong at the limit. Two checks in a row must pass. */
-  private String awaitHealing() {
+  private String awaitHealing(EditInjector editor) {
     long start = workers.now();
     int passed = 0;
     while (passed < 2) {
       context.pause(Duration.ofSeconds(3));
+      if (!editor.undoFailure().isEmpty()) {
+        return editor.undoFailure();
+      }
       String problem = findProblem(Math.max(start, workers.now() - 15_000));
+      if (problem.isEmpty() && editor.isEditing()) {
+        problem = "an edit is not undone";
+      }
       passed = problem.isEmpty() ? passed + 1 : 0;
       long lastFault =
           installation.members().stream()

@@ -1,5 +1,8 @@
 package org.failoverdashboard.bench.campaign;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -67,6 +70,16 @@ record ClusterServers(Shape shape, List<Host> nodes) {
 
   Host node(String name) {
     return nodes.stream().filter(node -> node.name().equals(name)).findFirst().orElseThrow();
+  }
+
+  /** Setup generates it, and stores it on each host. */
+  String monitoringPassword() {
+    Path file = nodes.getFirst().disk().resolve(".pgpass");
+    try {
+      return Installation.find(":failover:(\\w+)", Files.readString(file));
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 
   /** The other nodes that are no streaming standbys with this row. */

@@ -3,6 +3,8 @@ package org.failoverdashboard.bench.campaign;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.failoverdashboard.bench.campaign.EditPlan.Moment;
 
 /**
  * What happened in one round, and what the product said about it. Times are milliseconds since the
@@ -15,6 +17,7 @@ record Evidence(
     long start,
     long end,
     List<Fault> faults,
+    List<Edit> edits,
     List<Write> writes,
     List<Read> reads,
     List<Status> statuses,
@@ -43,6 +46,51 @@ record Evidence(
 
     boolean affectsMember() {
       return hosts.stream().anyMatch(host -> host.startsWith("member"));
+    }
+  }
+
+  /**
+   * A request to change the inventory, and its response.
+   *
+   * @param explanation of a refusal
+   * @param droppedSafeguards what an import changed although it must keep it
+   * @param undone when the inventory was restored
+   */
+  record Edit(
+      EditKind kind,
+      Moment moment,
+      String target,
+      long start,
+      long end,
+      int status,
+      String explanation,
+      List<String> droppedSafeguards,
+      long undone) {
+    boolean accepted() {
+      return status / 100 == 2;
+    }
+
+    /** Only a refusal proves that nothing was changed. */
+    boolean mayHaveApplied() {
+      return status / 100 != 4;
+    }
+
+    /** Where commits must continue. HAProxy routes to no node of a deleted cluster. */
+    Route route() {
+      return kind == EditKind.DELETE_CLUSTER ? Route.DIRECT : Route.NEW_CONNECTION;
+    }
+
+    Edit undoneAt(long time) {
+      return new Edit(kind, moment, target, start, end, status, explanation, droppedSafeguards, time);
+    }
+
+    @Override
+    public String toString() {
+      String outcome =
+          status == Installation.NO_RESPONSE
+              ? "got no response"
+              : accepted() ? "was accepted" : "got %d \"%s\"".formatted(status, explanation);
+      return kind + " of " + target + " " + outcome;
     }
   }
 
@@ -101,6 +149,11 @@ record Evidence(
    */
   record Outcome(
       String unhealed, List<Write> missing, long promotions, long copies, int rebuilds) {}
+
+  /** The edits that were in effect at some time in that period. */
+  Stream<Edit> editsInEffect(long from, long to) {
+    return edits.stream().filter(it -> it.mayHaveApplied() && it.start() <= to && it.undone() >= from);
+  }
 
   /** When writes on the route were acknowledged, with both ends of the round. */
   NavigableSet<Long> commitTimes(Route route) {

@@ -12,6 +12,9 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,12 +27,16 @@ import org.failoverdashboard.launcher.LauncherException;
 
 /** The instances and HAProxy, set up with the commands of the manual. */
 final class Installation implements AutoCloseable {
+  /** The status of a request that failed or timed out. */
+  static final int NO_RESPONSE = 0;
+
   private final CommandContext context;
   private final List<Host> members;
   private final List<DashboardClient> clients;
   private final Host haproxy;
   private final Channel channel;
   private final FaultLog faults = new FaultLog();
+  private final ReadWriteLock inventoryLock = new ReentrantReadWriteLock();
   private String haproxyConfiguration = "";
   private final AtomicLong reloads = new AtomicLong();
 
@@ -167,6 +174,29 @@ final class Installation implements AutoCloseable {
     }
   }
 
+  /**
+   * @param version for If-Match, or empty
+   */
+  DashboardClient.Answer send(String method, String path, String version, String json) {
+    try {
+      return version.isEmpty()
+          ? api().send(method, path, json)
+          : api().sendIfMatch(method, path, version, json);
+    } catch (LabException _) {
+      return new DashboardClient.Answer(NO_RESPONSE, "", MissingNode.getInstance());
+    }
+  }
+
+  /**
+   * Acquires a lock for an edit. A pruning import lists all clusters, so it would otherwise revert
+   * the concurrent edits of other seeds.
+   */
+  Lock lockInventory(boolean allClusters) {
+    Lock lock = allClusters ? inventoryLock.writeLock() : inventoryLock.readLock();
+    lock.lock();
+    return lock;
+  }
+
   private DashboardClient api() {
     return clients.get(members.indexOf(steadiestMember()));
   }
@@ -202,7 +232,7 @@ final class Installation implements AutoCloseable {
         find("(?s)listen " + Pattern.quote(section) + "\n.*?bind :(\\d+)", haproxyConfiguration));
   }
 
-  private static String find(String pattern, String text) {
+  static String find(String pattern, String text) {
     return Pattern.compile(pattern)
         .matcher(text)
         .results()

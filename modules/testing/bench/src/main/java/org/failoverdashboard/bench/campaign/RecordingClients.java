@@ -120,9 +120,13 @@ final class RecordingClients {
 
   /** The first acknowledged write of a new connection that was sent after that time. */
   Optional<Write> firstCommitSince(long time) {
+    return firstCommitSince(time, Route.NEW_CONNECTION);
+  }
+
+  Optional<Write> firstCommitSince(long time, Route route) {
     return writes.values().stream()
         .filter(write ->
-            write.start() > time && write.acknowledged() && write.route() == Route.NEW_CONNECTION)
+            write.start() > time && write.acknowledged() && write.route() == route)
         .findFirst();
   }
 

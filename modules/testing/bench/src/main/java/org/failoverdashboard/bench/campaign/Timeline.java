@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import org.failoverdashboard.bench.campaign.Evidence.Fault;
 import org.failoverdashboard.bench.campaign.Evidence.Write;
 
-/** Merges a round's faults, client records, claims and server logs by time. */
+/** Merges a round's faults, edits, client records, claims and server logs by time. */
 final class Timeline {
   private static final Pattern SERVER_LINE =
       Pattern.compile("(?m)^(\\d{4}-\\S+) ([\\d:.]{12}) UTC (.*)");
@@ -67,6 +67,7 @@ final class Timeline {
           "FAULT",
           "end of " + fault.kind() + " of " + fault.hosts());
     }
+    evidence.edits().forEach(it -> add(it.start(), "EDIT", it + " after " + (it.end() - it.start()) + " ms"));
     evidence.statuses().forEach(it -> add(it.at(), it.instance(), it.state() + ": " + it.detail()));
     evidence.incidents().forEach(it -> add(it.start(), "incident", it.toString()));
     evidence.predictions().forEach(it -> add(it.fault().start(), "prediction", it.statement()));

@@ -16,6 +16,9 @@ record Violation(Claim claim, String detail) {
     NOTIFICATION,
     NO_NEEDLESS_FAILOVER,
     NO_NEEDLESS_COPY,
+    EDIT_KEEPS_COMMITS,
+    EDIT_KEEPS_SAFEGUARDS,
+    EDIT_RESPONSE,
     HEALS
   }
 

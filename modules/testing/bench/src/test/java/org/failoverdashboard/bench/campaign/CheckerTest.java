@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.failoverdashboard.bench.campaign.EditPlan.Moment;
+import org.failoverdashboard.bench.campaign.Evidence.Edit;
 import org.failoverdashboard.bench.campaign.Evidence.Fault;
 import org.failoverdashboard.bench.campaign.Evidence.Incident;
 import org.failoverdashboard.bench.campaign.Evidence.Notification;
@@ -34,6 +36,7 @@ final class CheckerTest {
       new Fault(FaultKind.POWER_LOSS, List.of("a"), 10_000, 150_000);
 
   private final List<Fault> faults = new ArrayList<>(List.of(POWER_LOSS));
+  private final List<Edit> edits = new ArrayList<>();
   private final List<Write> writes = new ArrayList<>();
   private final List<Write> missing = new ArrayList<>();
   private final List<Read> reads = new ArrayList<>();
@@ -44,6 +47,7 @@ final class CheckerTest {
   private Incident incident = incident(true, 5_000);
   private String unhealed = "";
   private int copies;
+  private long roundEnd = 200_000;
 
   CheckerTest() {
     LongStream.rangeClosed(0, 10)
@@ -172,6 +176,115 @@ final class CheckerTest {
         .containsExactly(Claim.NO_NEEDLESS_FAILOVER, Claim.NO_NEEDLESS_COPY, Claim.HEALS);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "AFTER, 200, 161, 180, true",
+    "AFTER, 200, 161, 166, false",
+    "AFTER, 200, 170, 190, false",
+    "AFTER, 409, 161, 180, false",
+    "DURING, 200, 161, 180, false"
+  })
+  void acceptedEditMustNotStopAHealthyCluster(
+      Moment moment, int status, long lastCommit, long nextCommit, boolean violated) {
+    edits.add(edit(EditKind.PAUSE, moment, 160_000, status, "why", 195_000));
+    writes.removeIf(write -> write.id() > lastCommit && write.id() < nextCommit);
+    assertThat(violations().contains(Claim.EDIT_KEEPS_COMMITS)).isEqualTo(violated);
+  }
+
+  @Test
+  void outageOfAFaultIsNotBlamedOnAnEarlierEdit() {
+    extendOutage(50_000);
+    edits.add(edit(EditKind.DELETE_NODE, Moment.BEFORE, 6_000, 204, "", 55_000));
+    assertThat(violations()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "DELETE_NODE, 340000, true",
+    "DELETE_NODE, 200000, false",
+    "DELETE_CLUSTER, 340000, true",
+    "PAUSE, 340000, false"
+  })
+  void commitsMustResumeWithoutAnUndoUnlessRecoveryIsSuspended(
+      EditKind kind, long undone, boolean violated) {
+    roundEnd = 350_000;
+    extendOutage(roundEnd);
+    edits.add(edit(kind, Moment.DURING, 12_000, 204, "", undone));
+    assertThat(violations().contains(Claim.EDIT_KEEPS_COMMITS)).isEqualTo(violated);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "409, why, false, false",
+    "409, '', false, true",
+    "500, why, true, true",
+    "503, why, false, true",
+    "503, why, true, false",
+    "503, '', true, true",
+    "0, '', false, true",
+    "0, '', true, false"
+  })
+  void refusalNeedsAnExplanationAndAServerErrorNeedsAFailedMember(
+      int status, String explanation, boolean memberFails, boolean violated) {
+    edits.add(edit(EditKind.MOVE_NODE, Moment.DURING, 12_000, status, explanation, 20_000));
+    if (memberFails) {
+      faults.add(new Fault(FaultKind.CRASH, List.of("member1"), 11_000, 13_000));
+    }
+    assertThat(violations().contains(Claim.EDIT_RESPONSE)).isEqualTo(violated);
+  }
+
+  @Test
+  void findsImportThatEndsAPause() {
+    edits.add(
+        new Edit(EditKind.IMPORT_STALE_EXPORT, Moment.BEFORE, "s1", 0, 0, 200, "", List.of("paused"), 9_000));
+    assertThat(violations()).containsExactly(Claim.EDIT_KEEPS_SAFEGUARDS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PAUSE, 11000, 200, false",
+    "PAUSE, 11000, 409, true",
+    "PAUSE, 4000, 200, true",
+    "USE_HOST_NAME, 11000, 200, true"
+  })
+  void onlyALaterLossOfProtectionCancelsAPrediction(
+      EditKind kind, long at, int status, boolean violated) {
+    predictions.add(new Prediction(POWER_LOSS, "automatic", false));
+    edits.add(edit(kind, Moment.DURING, at, status, "why", 20_000));
+    assertThat(violations().contains(Claim.PREDICTION)).isEqualTo(violated);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ASYNC, PAUSE, 175000, false",
+    "ASYNC, PAUSE, 155000, true",
+    "ASYNC, MOVE_NODE, 175000, true",
+    "REGION, PAUSE, 175000, true"
+  })
+  void editMayDelayOnlyTheFencingOfAnAsynchronousPrimary(
+      Durability goal, EditKind kind, long undone, boolean violated) {
+    durability = goal;
+    writes.add(commit(180, Route.DIRECT, "a", 1));
+    edits.add(edit(kind, Moment.DURING, 140_000, 200, "", undone));
+    assertThat(violations().contains(Claim.ONE_WRITER)).isEqualTo(violated);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MAINTENANCE, false", "DELETE_CLUSTER, false", "PAUSE, true"})
+  void outageNeedsNoAlertDuringMaintenanceOrAfterADeletion(EditKind kind, boolean violated) {
+    extendOutage(100_000);
+    edits.add(edit(kind, Moment.DURING, 11_000, 200, "", 90_000));
+    assertThat(violations().contains(Claim.NOTIFICATION)).isEqualTo(violated);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DELETE_CLUSTER, false", "DELETE_NODE, true"})
+  void reportedOutageMayOmitTheTimeInWhichTheClusterWasDeleted(EditKind kind, boolean violated) {
+    incident = incident(true, 2_000);
+    edits.add(edit(kind, Moment.DURING, 12_000, 204, "", 14_000));
+    assertThat(violations().contains(Claim.OUTAGE)).isEqualTo(violated);
+  }
+
   @Test
   void campaignUsesNoDecisionCode() throws IOException {
     try (Stream<Path> sources =
@@ -195,8 +308,9 @@ final class CheckerTest {
             new Evidence(
                 shape,
                 0,
-                200_000,
+                roundEnd,
                 faults,
+                edits,
                 writes,
                 reads,
                 statuses,
@@ -211,6 +325,11 @@ final class CheckerTest {
 
   private static Write commit(long second, Route route, String node, int timeline) {
     return new Write(second, route, second * 1_000, second * 1_000, node, timeline);
+  }
+
+  private static Edit edit(
+      EditKind kind, Moment moment, long at, int status, String explanation, long undone) {
+    return new Edit(kind, moment, "b", at, at, status, explanation, List.of(), undone);
   }
 
   private static Incident incident(boolean lossless, long outageMillis) {
