@@ -154,8 +154,10 @@ final class Checker {
         && (write.route() == Route.DIRECT || write.route() == Route.RELOADED_SESSION)
         && isBySecondWriter(write)
         && (evidence.faults().stream()
-            .anyMatch(fault -> fault.overlaps(write.start() - 20_000, write.start()))
-            || evidence.editsInEffect(write.start() - 20_000, write.start()).anyMatch(edit -> edit.kind().preventsFencing()));
+                .anyMatch(fault -> fault.overlaps(write.start() - 20_000, write.start()))
+            || evidence
+                .editsInEffect(write.start() - 20_000, write.start())
+                .anyMatch(edit -> edit.kind().preventsFencing()));
   }
 
   private boolean isAsynchronous() {

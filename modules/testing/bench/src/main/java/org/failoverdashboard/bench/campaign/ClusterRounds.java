@@ -86,7 +86,8 @@ final class ClusterRounds implements AutoCloseable {
     rebuilt.clear();
     FaultInjector injector = new FaultInjector(installation, servers, clients, claims, primary);
     RoundPlan plan = RoundPlan.of(shape().seed(), round, installation.isGroup());
-    EditInjector editor = editor(withEdits ? EditPlan.of(shape().seed(), round, plan) : EditPlan.NONE);
+    EditInjector editor =
+        editor(withEdits ? EditPlan.of(shape().seed(), round, plan) : EditPlan.NONE);
     String unhealed = editor.editBeforeFaults() ? awaitHealing(editor) : "";
     if (unhealed.isEmpty()) {
       unhealed = injectAndHeal(injector, plan, editor);

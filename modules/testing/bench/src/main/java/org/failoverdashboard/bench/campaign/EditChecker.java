@@ -114,7 +114,8 @@ record EditChecker(Evidence evidence) {
     }
     if (kind == EditKind.IMPORT_WITHOUT_POLICY) {
       Stream.of("synchronous_goal", "on_no_standby", "observers_required", "automatic_failover")
-          .filter(field -> !before.path("policy").path(field).equals(after.path("policy").path(field)))
+          .filter(
+              field -> !before.path("policy").path(field).equals(after.path("policy").path(field)))
           .forEach(dropped::add);
     }
     return dropped;

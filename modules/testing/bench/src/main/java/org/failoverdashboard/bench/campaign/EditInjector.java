@@ -142,9 +142,12 @@ final class EditInjector {
     if (accepted.isEmpty()) {
       return;
     }
-    context.pause(Duration.ofMillis(Math.max(0, accepted.getLast().end() + EditChecker.EFFECT_DELAY - now())));
+    context.pause(
+        Duration.ofMillis(
+            Math.max(0, accepted.getLast().end() + EditChecker.EFFECT_DELAY - now())));
     long settled = now();
-    boolean suspended = accepted.stream().anyMatch(it -> it.kind().effect == Effect.SUSPENDS_RECOVERY);
+    boolean suspended =
+        accepted.stream().anyMatch(it -> it.kind().effect == Effect.SUSPENDS_RECOVERY);
     Route route = accepted.getLast().route();
     while (!suspended && clients.firstCommitSince(settled, route).isEmpty()) {
       long lastFault = faultsSince(start).mapToLong(Fault::end).reduce(faultsEnd, Math::max);
@@ -197,11 +200,12 @@ final class EditInjector {
     String version = request.method().equals("POST") ? "" : current.version();
     Answer answer = installation.send(request.method(), request.path(), version, request.body());
     long end = now();
-    boolean isImport = kind == EditKind.IMPORT_STALE_EXPORT || kind == EditKind.IMPORT_WITHOUT_POLICY;
+    boolean isImport =
+        kind == EditKind.IMPORT_STALE_EXPORT || kind == EditKind.IMPORT_WITHOUT_POLICY;
     return new Edit(
         kind,
         moment,
-        request.target(),
+        kind == EditKind.UNDO ? request.method() + " " + request.path() : request.target(),
         start,
         end,
         answer.status(),
@@ -313,7 +317,9 @@ final class EditInjector {
   }
 
   private List<Edit> inEffect() {
-    return edits.stream().filter(it -> it.mayHaveApplied() && it.undone() == Evidence.OPEN).toList();
+    return edits.stream()
+        .filter(it -> it.mayHaveApplied() && it.undone() == Evidence.OPEN)
+        .toList();
   }
 
   void faultsEnded() {
@@ -341,7 +347,8 @@ final class EditInjector {
   List<String> outcomes() {
     return Stream.concat(
             edits.stream()
-                .map(it -> (it.moment() == Moment.DURING ? "at " + plan.step() : it.moment()) + ": " + it),
+                .map(it ->
+                    (it.moment() == Moment.DURING ? "at " + plan.step() : it.moment()) + ": " + it),
             skipped.stream())
         .toList();
   }

@@ -52,7 +52,8 @@ record EditPlan(Step step, List<PlannedEdit> edits) {
     }
     // Outside an operation, deleting the cluster only ends its monitoring.
     if ((step == Step.SHUTDOWN || step == Step.PROMOTION_REQUEST) && random.nextInt(3) == 0) {
-      edits.removeIf(edit -> edit.moment() == Moment.DURING);
+      // An earlier edit could prevent the operation, or excuse the outage that follows.
+      edits.removeIf(edit -> edit.moment() != Moment.AFTER);
       edits.add(new PlannedEdit(Moment.DURING, EditKind.DELETE_CLUSTER, 0));
     }
     return new EditPlan(step, edits);

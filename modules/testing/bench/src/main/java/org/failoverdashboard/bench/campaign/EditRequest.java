@@ -10,7 +10,7 @@ import org.failoverdashboard.bench.campaign.EditPlan.PlannedEdit;
 /**
  * The REST request for an edit.
  *
- * @param target the nodes that it concerns, or else the cluster
+ * @param target the node that it concerns, or else the cluster
  */
 record EditRequest(String target, String method, String path, String body) {
   private static final String IMPORT = "/api/v1/inventory/import";

@@ -52,6 +52,7 @@ record Evidence(
   /**
    * A request to change the inventory, and its response.
    *
+   * @param target the node or the cluster; for an undo, its method and path
    * @param explanation of a refusal
    * @param droppedSafeguards what an import changed although it must keep it
    * @param undone when the inventory was restored
@@ -81,7 +82,8 @@ record Evidence(
     }
 
     Edit undoneAt(long time) {
-      return new Edit(kind, moment, target, start, end, status, explanation, droppedSafeguards, time);
+      return new Edit(
+          kind, moment, target, start, end, status, explanation, droppedSafeguards, time);
     }
 
     @Override
@@ -90,7 +92,7 @@ record Evidence(
           status == Installation.NO_RESPONSE
               ? "got no response"
               : accepted() ? "was accepted" : "got %d \"%s\"".formatted(status, explanation);
-      return kind + " of " + target + " " + outcome;
+      return kind + (kind == EditKind.UNDO ? " with " : " of ") + target + " " + outcome;
     }
   }
 
@@ -152,7 +154,8 @@ record Evidence(
 
   /** The edits that were in effect at some time in that period. */
   Stream<Edit> editsInEffect(long from, long to) {
-    return edits.stream().filter(it -> it.mayHaveApplied() && it.start() <= to && it.undone() >= from);
+    return edits.stream()
+        .filter(it -> it.mayHaveApplied() && it.start() <= to && it.undone() >= from);
   }
 
   /** When writes on the route were acknowledged, with both ends of the round. */

@@ -163,8 +163,12 @@ final class FaultInjector {
     context.await(
         Duration.ofMinutes(3),
         Duration.ofSeconds(1),
-        () -> installation.get(path).hasNonNull("ended_at"));
-    return installation.get(path).path("state").asText();
+        () -> {
+          DashboardClient.Answer operation = installation.send("GET", path, "", "");
+          // Deleting a cluster also deletes its operations.
+          return operation.status() == 404 || operation.body().hasNonNull("ended_at");
+        });
+    return installation.get(path).path("state").asText("with an unknown result");
   }
 
   private List<Host> candidates(PlannedFault fault, Host actor) {

@@ -125,8 +125,7 @@ final class RecordingClients {
 
   Optional<Write> firstCommitSince(long time, Route route) {
     return writes.values().stream()
-        .filter(write ->
-            write.start() > time && write.acknowledged() && write.route() == route)
+        .filter(write -> write.start() > time && write.acknowledged() && write.route() == route)
         .findFirst();
   }
 

@@ -67,7 +67,9 @@ final class Timeline {
           "FAULT",
           "end of " + fault.kind() + " of " + fault.hosts());
     }
-    evidence.edits().forEach(it -> add(it.start(), "EDIT", it + " after " + (it.end() - it.start()) + " ms"));
+    evidence
+        .edits()
+        .forEach(it -> add(it.start(), "EDIT", it + " after " + (it.end() - it.start()) + " ms"));
     evidence.statuses().forEach(it -> add(it.at(), it.instance(), it.state() + ": " + it.detail()));
     evidence.incidents().forEach(it -> add(it.start(), "incident", it.toString()));
     evidence.predictions().forEach(it -> add(it.fault().start(), "prediction", it.statement()));

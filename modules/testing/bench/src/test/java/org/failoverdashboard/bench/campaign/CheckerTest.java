@@ -236,7 +236,16 @@ final class CheckerTest {
   @Test
   void findsImportThatEndsAPause() {
     edits.add(
-        new Edit(EditKind.IMPORT_STALE_EXPORT, Moment.BEFORE, "s1", 0, 0, 200, "", List.of("paused"), 9_000));
+        new Edit(
+            EditKind.IMPORT_STALE_EXPORT,
+            Moment.BEFORE,
+            "s1",
+            0,
+            0,
+            200,
+            "",
+            List.of("paused"),
+            9_000));
     assertThat(violations()).containsExactly(Claim.EDIT_KEEPS_SAFEGUARDS);
   }
 

@@ -30,10 +30,12 @@ final class EditPlanTest {
   @Test
   void deletesTheClusterOnlyDuringAnOperation() {
     assertThat(plans)
-        .filteredOn(plan -> plan.edits().stream().anyMatch(it -> it.kind() == EditKind.DELETE_CLUSTER))
+        .filteredOn(
+            plan -> plan.edits().stream().anyMatch(it -> it.kind() == EditKind.DELETE_CLUSTER))
         .isNotEmpty()
         .allSatisfy(plan -> {
           assertThat(plan.step()).isIn(Step.SHUTDOWN, Step.PROMOTION_REQUEST);
+          assertThat(plan.at(Moment.BEFORE)).isEmpty();
           assertThat(plan.at(Moment.DURING))
               .extracting(PlannedEdit::kind)
               .containsExactly(EditKind.DELETE_CLUSTER);
