@@ -86,18 +86,19 @@ public class ServerSurveyor {
                 .map(Cluster::name)
                 .collect(Collectors.toSet()));
     List<Runnable> queries = new ArrayList<>();
-    for (ClusterChange change : changes) {
-      for (DeclaredNode node : change.nodesBefore()) {
+Map<NodeName, DeclaredNode> stored = new HashMap<>();
+ for (ClusterChange change : changes) { for (DeclaredNode node : change.nodesBefore()) {
+stored.put(new NodeName(change.name(), node.name()), node);
         queries.add(() -> queryStored(change, node, survey));
       }
     }
     long deadlineNanos = time.nanoTime() + OPTIONAL_CHECK_LIMIT.toNanos();
     for (SubmittedNode node : draft.changedConnections()) {
       NodeName name = new NodeName(node.cluster().name(), node.node().name());
-      boolean required = check == ServerCheck.REQUIRED || storedNode(name).isPresent();
+      boolean required = check == ServerCheck.REQUIRED || stored.containsKey(name);
       queries.add(() -> {
         if (required || (check != ServerCheck.NONE && time.nanoTime() - deadlineNanos < 0)) {
-          querySubmitted(name, node.node(), survey);
+          querySubmitted(name, node.node(), stored.getOrDefault(name, node.node()), survey);
         }
       });
     }
@@ -154,9 +155,15 @@ public class ServerSurveyor {
     }
   }
 
-  private void querySubmitted(NodeName name, DeclaredNode node, ServerSurvey survey) {
+  private void querySubmitted(NodeName name, DeclaredNode node, DeclaredNode old, ServerSurvey survey) {
     try {
-      querySubmitted(name, node, submittedCredentials(name, node), survey);
+      String password =
+        switch (node.secret()) {
+          case PasswordSource.Plain(String plaintext) -> plaintext;
+          case PasswordSource.Reference(String reference) -> passwords.resolve(reference);
+          case PasswordSource.Stored() -> storedCredentials(name, old).password();
+        };
+      logIn(name, node, new Credentials(node.user(), password, node.database()), survey);
     } catch (MissingSecretException missing) {
       survey
           .failures()
@@ -164,8 +171,7 @@ public class ServerSurveyor {
     }
   }
 
-  private void querySubmitted(
-      NodeName name, DeclaredNode node, Credentials credentials, ServerSurvey survey) {
+  private void logIn(NodeName name, DeclaredNode node, Credentials credentials, ServerSurvey survey) {
     try (Connection server = connector.open(node.address(), credentials, inventory.tls())) {
       Optional<Violation> unsupported = ServerSupport.checkSupported(node.address(), server);
       if (unsupported.isPresent()) {
@@ -180,26 +186,11 @@ public class ServerSurveyor {
     }
   }
 
-  private Credentials submittedCredentials(NodeName name, DeclaredNode node) {
-    String password =
-        switch (node.secret()) {
-          case PasswordSource.Plain(String plaintext) -> plaintext;
-          case PasswordSource.Reference(String reference) -> passwords.resolve(reference);
-          case PasswordSource.Stored() -> storedCredentials(name, node).password();
-        };
-    return new Credentials(node.user(), password, node.database());
-  }
-
   /** Compares the address, because a concurrent edit may have stored the password for another. */
   private Credentials storedCredentials(NodeName name, DeclaredNode node) {
     return inventory.credentials(
-        storedNode(name)
-            .filter(it -> it.address().equals(node.address()))
+        inventory.cluster(name.cluster()).flatMap(it -> it.node(name.node())).filter(it -> it.address().equals(node.address()))
             .orElseThrow(() -> new MissingSecretException("no password is stored for this node"))
             .id());
-  }
-
-  private Optional<Node> storedNode(NodeName name) {
-    return inventory.cluster(name.cluster()).flatMap(it -> it.node(name.node()));
   }
 }
