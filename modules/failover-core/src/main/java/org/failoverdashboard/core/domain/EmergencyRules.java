@@ -83,6 +83,7 @@ public final class EmergencyRules {
     ClusterObservations observations = snapshot.observations();
     Optional<String> promoted = otherPromotion(snapshot, candidate);
     if (promoted.isPresent()
+        || (candidate != null && candidate.equals(snapshot.cluster().primary()))
         || Optional.ofNullable(candidate)
             .flatMap(observations::node)
             .filter(NodeObservations::acceptsWrites)

@@ -161,6 +161,77 @@ class EmergencyFailoverIT {
     }
   }
 
+  @Test
+  void leaderFinishesAPromotionThatWasPendingWhenTheControlDatabaseReturned() throws Exception {
+    try (FaultLab lab = FaultLab.plan().instances("one").start(directory)) {
+      InProcessInstance instance = lab.leader();
+      LabNode candidate = leavePromotionPending(lab, instance);
+
+      lab.controlDatabase.server().start();
+      lab.await(
+          "the running failover",
+          () -> lab.controlDatabase.countFailovers(FaultLab.CLUSTER, "RUNNING") == 1);
+      Files.delete(directory.resolve("hang"));
+
+      lab.await(
+          "the completed failover",
+          () -> lab.controlDatabase.countFailovers(FaultLab.CLUSTER, "COMPLETED") == 1);
+      lab.assertPrimary(candidate);
+      lab.assertNoSplitBrainOrDataLoss();
+    }
+  }
+
+  @Test
+  void fencesAPrimaryThatReturnsWhileThePromotionIsPending() throws Exception {
+    try (FaultLab lab = FaultLab.plan().instances("one").start(directory)) {
+      InProcessInstance instance = lab.leader();
+      LabNode former = lab.primary();
+      LabNode candidate = leavePromotionPending(lab, instance);
+
+      former.server().start();
+      lab.await("the fence", () -> !lab.emittedEvents("cluster.stray_primary_fenced").isEmpty());
+      assertThat(instance.view().primary())
+          .isEqualTo(new NodeId(NodeFixtures.id(candidate.name())));
+      Files.delete(directory.resolve("hang"));
+      expect(Outcome.COMPLETED, "is the primary", instance);
+
+      lab.controlDatabase.server().start();
+      assertThat(awaitRecord(lab, instance)).doesNotContain("designate");
+      lab.assertPrimary(candidate);
+      lab.assertNoSplitBrainOrDataLoss();
+    }
+  }
+
+  /** Returns the candidate, whose restore_command hangs until the file "hang" is deleted. */
+  private LabNode leavePromotionPending(FaultLab lab, InProcessInstance instance) throws Exception {
+    LabNode former = lab.primary();
+    LabNode candidate = lab.standbys().getFirst();
+    Path hang = directory.resolve("hang");
+    lab.execute(
+        candidate,
+        "alter system set restore_command = 'while [ -e %s ]; do sleep 0.2; done; false'"
+            .formatted(hang),
+        "select pg_reload_conf()");
+    lab.controlDatabase.server().killHost();
+    awaitOutage(instance);
+    Files.createFile(hang);
+    killPrimary(lab, former, instance);
+    EmergencyResponse response =
+        instance
+            .instance()
+            .emergencyFailovers()
+            .handle(
+                new EmergencyRequest(
+                    FaultLab.CLUSTER,
+                    "ann",
+                    "a region is lost",
+                    candidate.name(),
+                    Set.of("loss-not-allowed"),
+                    false));
+    assertThat(response.text()).contains("unfinished", "after the promotion request");
+    return candidate;
+  }
+
   private static InProcessInstance follower(FaultLab lab) {
     InProcessInstance leader = lab.leader();
     return lab.instances().stream().filter(it -> it != leader).findFirst().orElseThrow();

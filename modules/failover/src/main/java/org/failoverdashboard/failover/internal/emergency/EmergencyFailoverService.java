@@ -169,7 +169,7 @@ public final class EmergencyFailoverService {
   }
 
   /** A standby with an upstream is not promoted, so the choice is made again. */
-  private static boolean streamsAgain(NodeObservations candidate) {
+  static boolean streamsAgain(NodeObservations candidate) {
     return candidate
         .current()
         .filter(state -> state.inRecovery() && state.hasUpstream())

@@ -50,8 +50,12 @@ final class EmergencyLog implements FailoverLog {
   }
 
   @Override
-  public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps) {
-    // A later attempt repeats these steps, so it needs no record of them.
+  public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
+      throws FailoverLogException {
+    // A later attempt repeats the other steps, so it needs no record of them.
+    if (steps.containsKey(FailoverStep.LIFT) && entry.isPromotionPending()) {
+      save(entry.with(Stage.CANCELED));
+    }
   }
 
   @Override

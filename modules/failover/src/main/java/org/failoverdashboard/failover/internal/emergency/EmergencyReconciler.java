@@ -5,6 +5,7 @@ import jakarta.inject.Inject;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
@@ -71,17 +72,30 @@ final class EmergencyReconciler {
     }
   }
 
+  /** A pending promotion can complete at any time, so its candidate counts as the primary too. */
   private void uphold(ClusterObservations observations) throws IOException {
+    ClusterId cluster = observations.cluster().id();
+    for (EmergencyRecord entry : context.journal().of(cluster)) {
+      if (entry.isPromotionPending()
+          && candidate(entry, observations)
+              .filter(EmergencyFailoverService::streamsAgain)
+              .isPresent()) {
+        context.journal().save(entry.with(EmergencyRecord.Stage.CANCELED));
+      }
+    }
     EmergencyRecord entry =
-        context.journal().of(observations.cluster().id()).reversed().stream()
-            .filter(EmergencyRecord::isPublished)
+        context.journal().of(cluster).reversed().stream()
+            .filter(it -> it.isPublished() || it.isPromotionPending())
             .findFirst()
             .orElse(null);
+    context
+        .monitoring()
+        .setEmergencyPrimary(cluster, entry == null ? null : entry.steps().candidate());
     if (entry == null) {
       return;
     }
-    context.monitoring().setEmergencyPrimary(entry.cluster(), entry.steps().candidate());
-    if (candidate(entry, observations).filter(NodeObservations::acceptsWrites).isPresent()) {
+    if (entry.isPromotionPending()
+        || candidate(entry, observations).filter(NodeObservations::acceptsWrites).isPresent()) {
       writableFormerPrimary(entry, observations)
           .filter(node -> hasRestarted(node, entry) && !node.node().maintenance())
           .ifPresent(node -> fence(observations.cluster(), node.node()));
@@ -119,10 +133,11 @@ final class EmergencyReconciler {
     }
   }
 
-  /** The leader's rules deal with the standbys of an attempt that promoted none. */
+  /** The leader's rules deal with the standbys of an attempt that chose no candidate. */
   private void handOver(ClusterObservations observations) throws IOException, SQLException {
     Cluster cluster = observations.cluster();
-    for (EmergencyRecord entry : context.journal().of(cluster.id())) {
+    List<EmergencyRecord> entries = context.journal().of(cluster.id());
+    for (EmergencyRecord entry : entries) {
       NodeObservations candidate = candidate(entry, observations).orElse(null);
       if (candidate != null && (entry.isPublished() || candidate.acceptsWrites())) {
         boolean contested =
@@ -130,10 +145,15 @@ final class EmergencyReconciler {
                 .filter(node -> !hasRestarted(node, entry))
                 .isPresent();
         store.adopt(entry, cluster, candidate.node(), age(entry), contested);
+      } else if (candidate != null) {
+        store.recordUnfinished(entry, cluster, candidate.node(), age(entry));
       }
+    }
+    // The leader resumes a failover once its entry is gone, and must then see the recorded primary.
+    context.monitoring().setEmergencyPrimary(cluster.id(), null);
+    for (EmergencyRecord entry : entries) {
       context.journal().remove(entry);
     }
-    context.monitoring().setEmergencyPrimary(cluster.id(), null);
   }
 
   private static Optional<NodeObservations> candidate(

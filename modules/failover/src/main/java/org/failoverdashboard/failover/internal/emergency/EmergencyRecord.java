@@ -44,6 +44,8 @@ public record EmergencyRecord(
 
   public enum Stage {
     STARTED,
+    /** The candidate was fenced or given an upstream, so the former primary may serve again. */
+    CANCELED,
     PUBLISHED,
     AWAITING_STANDBY,
     COMPLETED
@@ -58,7 +60,12 @@ public record EmergencyRecord(
   }
 
   boolean isPublished() {
-    return steps.stage() != Stage.STARTED;
+    return steps.stage() != Stage.STARTED && steps.stage() != Stage.CANCELED;
+  }
+
+  /** Whether the candidate may have received the promotion request, and can still act on it. */
+  boolean isPromotionPending() {
+    return steps.stage() == Stage.STARTED && steps.candidate() != null;
   }
 
   /** The loss is unknown after an interruption, in which the former primary may have run. */

@@ -17,6 +17,7 @@ import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.internal.instances.LeaderLease;
+import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository;
 import org.failoverdashboard.failover.internal.repository.TopologyRowMapper;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -25,15 +26,19 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records an emergency failover in the control database as a completed failover, so that the leader
- * fences and rejoins the former primary.
+ * Records an emergency failover in the control database, so that the leader finishes it, and fences
+ * and rejoins the former primary.
  *
  * <p>Only this instance knows the result, so it needs no lease. It starts a new term, which
  * invalidates the leader's pending decisions.
  */
 @SingletonBean
 record EmergencyStore(
-    DataSource database, EventStore events, EventEmitter emitter, Inventory inventory) {
+    DataSource database,
+    EventStore events,
+    EventEmitter emitter,
+    Inventory inventory,
+    JdbcFailoverRepository repository) {
   private static final String RULE = "emergency-failover";
 
   /**
@@ -64,6 +69,13 @@ record EmergencyStore(
       insert into failover (id, incident_id, cluster_id, term, rule, reason, new_primary, awaits_standby, state, ended_at, %s)
       values (?, ?, ?, ?, ?, ?, ?, ?, 'COMPLETED', clock_timestamp(), %s)
       on conflict do nothing
+      """
+          .formatted(TopologyRowMapper.COLUMNS, TopologyRowMapper.PARAMETERS);
+
+  private static final String INSERT_RUNNING_SQL =
+      """
+      insert into failover (id, incident_id, cluster_id, term, rule, reason, state, %s)
+      values (?, ?, ?, ?, ?, ?, 'RUNNING', %s)
       """
           .formatted(TopologyRowMapper.COLUMNS, TopologyRowMapper.PARAMETERS);
 
@@ -101,37 +113,15 @@ record EmergencyStore(
     Transactions.run(
         database,
         connection -> {
-          Stored stored =
-              Sql.one(
-                  connection,
-                  STATE_SQL,
-                  row ->
-                      new Stored(
-                          row.getLong(1),
-                          row.getObject(2, UUID.class),
-                          row.getString(3),
-                          row.getBoolean(4),
-                          row.getBoolean(5),
-                          row.getBoolean(6)),
-                  LeaderLease.NAME,
-                  Math.min(age.toMillis(), MAX_LEADER_AGE.toMillis()),
-                  entry.id(),
-                  cluster.id().value());
+          Stored stored = lockCluster(connection, entry, age);
           if (stored.recorded()) {
             return;
           }
           long term = stored.term();
           String published = stored.primaryName();
           if (!contested && stored.predates(entry)) {
-            term = Math.max(term + 1, entry.term());
+            term = startTerm(connection, entry, stored, primary.id());
             published = primary.name();
-            Sql.update(connection, ABANDON_SQL, cluster.id().value());
-            Sql.update(
-                connection,
-                "update cluster set term = ?, primary_node = ? where id = ?",
-                term,
-                primary.id().value(),
-                cluster.id().value());
           }
           String reason =
               "%s: %s was promoted in an emergency failover"
@@ -141,18 +131,102 @@ record EmergencyStore(
                 ", but the cluster continued without this instance, so %s remains the recorded primary; check both nodes, and designate the primary"
                     .formatted(published);
           } else if (!contested) {
-            insert(connection, entry, cluster, primary, term);
+            insert(
+                connection,
+                INSERT_SQL,
+                entry,
+                cluster,
+                term,
+                primary.id().value(),
+                entry.steps().stage() != EmergencyRecord.Stage.COMPLETED);
           }
-          appended.add(
-              emitter.event(
-                  cluster.name(),
-                  "cluster.primary_adopted",
-                  entry.request().actor(),
-                  reason,
-                  Map.of("rule", RULE, "term", term, "node", published)));
+          appended.add(adoptionEvent(entry, cluster, reason, term, published));
           events.append(connection, appended);
         });
     appended.forEach(emitter::publish);
+    readPrimary(cluster);
+  }
+
+  /**
+   * Records a promotion whose outcome is unknown as a running failover. The leader finishes it, or
+   * fences the candidate if the former primary serves again. If the cluster has continued without
+   * this instance, only an event is recorded.
+   */
+  void recordUnfinished(EmergencyRecord entry, Cluster cluster, Node candidate, Duration age)
+      throws SQLException {
+    List<DomainEvent> appended = new ArrayList<>();
+    Transactions.run(
+        database,
+        connection -> {
+          Stored stored = lockCluster(connection, entry, age);
+          if (stored.recorded()) {
+            return;
+          }
+          if (stored.predates(entry)) {
+            long term = startTerm(connection, entry, stored, entry.former().node());
+            insert(connection, INSERT_RUNNING_SQL, entry, cluster, term);
+            repository.importProgress(
+                connection, entry.id(), entry.former().node(), entry.progress());
+            return;
+          }
+          String reason =
+              "%s: the emergency promotion of %s was unfinished, and the cluster continued without this instance, so %s remains the recorded primary; restart %s if it is a standby that does not stream, because its promotion can still complete"
+                  .formatted(
+                      entry.request().reason(),
+                      candidate.name(),
+                      stored.primaryName(),
+                      candidate.name());
+          appended.add(adoptionEvent(entry, cluster, reason, stored.term(), stored.primaryName()));
+          events.append(connection, appended);
+        });
+    appended.forEach(emitter::publish);
+    readPrimary(cluster);
+  }
+
+  private static Stored lockCluster(Connection connection, EmergencyRecord entry, Duration age)
+      throws SQLException {
+    return Sql.one(
+        connection,
+        STATE_SQL,
+        row ->
+            new Stored(
+                row.getLong(1),
+                row.getObject(2, UUID.class),
+                row.getString(3),
+                row.getBoolean(4),
+                row.getBoolean(5),
+                row.getBoolean(6)),
+        LeaderLease.NAME,
+        Math.min(age.toMillis(), MAX_LEADER_AGE.toMillis()),
+        entry.id(),
+        entry.cluster().value());
+  }
+
+  private static long startTerm(
+      Connection connection, EmergencyRecord entry, Stored stored, NodeId primary)
+      throws SQLException {
+    long term = Math.max(stored.term() + 1, entry.term());
+    Sql.update(connection, ABANDON_SQL, entry.cluster().value());
+    Sql.update(
+        connection,
+        "update cluster set term = ?, primary_node = ? where id = ?",
+        term,
+        primary.value(),
+        entry.cluster().value());
+    return term;
+  }
+
+  private DomainEvent adoptionEvent(
+      EmergencyRecord entry, Cluster cluster, String reason, long term, String primary) {
+    return emitter.event(
+        cluster.name(),
+        "cluster.primary_adopted",
+        entry.request().actor(),
+        reason,
+        Map.of("rule", RULE, "term", term, "node", primary));
+  }
+
+  private void readPrimary(Cluster cluster) throws SQLException {
     // Unlike a refresh of the inventory, this read throws if it fails, so that the journal is kept.
     Sql.each(
         database,
@@ -164,7 +238,12 @@ record EmergencyStore(
   }
 
   private static void insert(
-      Connection connection, EmergencyRecord entry, Cluster cluster, Node primary, long term)
+      Connection connection,
+      String sql,
+      EmergencyRecord entry,
+      Cluster cluster,
+      long term,
+      Object... outcome)
       throws SQLException {
     List<@Nullable Object> values = new ArrayList<>();
     values.addAll(
@@ -174,10 +253,9 @@ record EmergencyStore(
             cluster.id().value(),
             term,
             RULE,
-            entry.request().reason(),
-            primary.id().value(),
-            entry.steps().stage() != EmergencyRecord.Stage.COMPLETED));
+            entry.request().reason()));
+    values.addAll(List.of(outcome));
     values.addAll(Arrays.asList(TopologyRowMapper.toParameters(entry.topology(cluster))));
-    Sql.update(connection, INSERT_SQL, values.toArray());
+    Sql.update(connection, sql, values.toArray());
   }
 }

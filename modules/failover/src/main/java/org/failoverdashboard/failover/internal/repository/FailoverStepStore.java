@@ -2,6 +2,7 @@ package org.failoverdashboard.failover.internal.repository;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.core.api.DataLoss;
@@ -37,6 +39,12 @@ final class FailoverStepStore {
                 intended_at = clock_timestamp(),
                 assessment = coalesce(excluded.assessment, kept.assessment)
           """;
+
+  private static final String IMPORT_SQL =
+      """
+      insert into failover_step (failover_id, step, node_id, observer, token, upstream, assessment)
+      values (?, ?, ?, ?, 0, ?, ?::jsonb)
+      """;
 
   private static final String SELECT_SQL =
       """
@@ -105,6 +113,43 @@ final class FailoverStepStore {
               null));
     }
     writeRows(claim, rows);
+  }
+
+  /** The former primary counts as possibly fenced, so that a rollback lifts its fence. */
+  void importProgress(
+      Connection connection, UUID failover, NodeId formerPrimary, FailoverProgress progress)
+      throws SQLException {
+    for (Map.Entry<NodeId, String> upstream : progress.upstreams().entrySet()) {
+      UUID node = upstream.getKey().value();
+      byte[] ciphertext = secretCipher.encrypt(node, upstream.getValue());
+      Sql.update(
+          connection,
+          IMPORT_SQL,
+          failover,
+          FailoverStep.CUT.name(),
+          node,
+          instanceName,
+          ciphertext,
+          null);
+    }
+    Sql.update(
+        connection,
+        IMPORT_SQL,
+        failover,
+        FailoverStep.FENCE.name(),
+        formerPrimary.value(),
+        instanceName,
+        null,
+        null);
+    Sql.update(
+        connection,
+        IMPORT_SQL,
+        failover,
+        FailoverStep.PROMOTE.name(),
+        progress.promotingNode().orElseThrow().value(),
+        instanceName,
+        null,
+        toJson(progress.assessment()));
   }
 
   private byte[] encrypt(UUID context, String secret) throws FailoverLogException {

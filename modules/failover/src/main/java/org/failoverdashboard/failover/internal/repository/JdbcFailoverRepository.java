@@ -3,6 +3,8 @@ package org.failoverdashboard.failover.internal.repository;
 import static org.failoverdashboard.core.plan.FailoverLogException.Kind.UNAVAILABLE;
 import static org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements.requireOneRow;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -470,6 +472,13 @@ public final class JdbcFailoverRepository
   public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams)
       throws FailoverLogException {
     steps.recordDetachIntent(claim, upstreams);
+  }
+
+  /** Stores the steps of an emergency failover in the caller's transaction, without a lease. */
+  public void importProgress(
+      Connection connection, UUID failover, NodeId formerPrimary, FailoverProgress progress)
+      throws SQLException {
+    steps.importProgress(connection, failover, formerPrimary, progress);
   }
 
   @Override
