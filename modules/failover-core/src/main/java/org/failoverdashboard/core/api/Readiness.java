@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * The result of the checks on whether a cluster could be failed over or switched over.
  *
  * @param askedAt wall-clock time of the checks
- * @param askedNanos monotonic time of the checks
+ * @param askedNanos monotonic time at which the checks started
  * @param primary the name of the published primary at that time; null if none
- * @param watchedOnly the cluster is only monitored and its servers must not be changed
+ * @param ownership who manages the cluster
  * @param findings most severe first
  * @param unverified the checks that could not run, each with its reason
  * @param retention how the WAL of each standby is retained
@@ -26,7 +26,7 @@ public record Readiness(
     Instant askedAt,
     long askedNanos,
     @Nullable String primary,
-    boolean watchedOnly,
+    Ownership ownership,
     List<Finding> findings,
     List<Finding> unverified,
     List<StandbyRetention> retention) {
@@ -44,7 +44,14 @@ public record Readiness(
       boolean monitorOnly,
       List<Finding> findings,
       List<Finding> unverified) {
-    this(checkedAt, checkedNanos, primary, monitorOnly, findings, unverified, List.of());
+    this(
+        checkedAt,
+        checkedNanos,
+        primary,
+        monitorOnly ? Ownership.FOREIGN : Ownership.OURS,
+        findings,
+        unverified,
+        List.of());
   }
 
   /** Creates a result for which every check ran. */
@@ -124,13 +131,34 @@ public record Readiness(
   public static final Readiness NO_FINDINGS =
       new Readiness(Instant.EPOCH, 0, null, false, List.of());
 
+  /** Stands for the result before the first check. */
+  public static final Readiness UNCHECKED = NO_FINDINGS.withOwnership(Ownership.UNKNOWN);
+
+  /** Returns whether the servers may be changed. */
+  public boolean isOurs() {
+    return ownership == Ownership.OURS;
+  }
+
+  /** Returns whether the cluster is known to be monitored only. See {@link #isOurs} for changes. */
+  public boolean watchedOnly() {
+    return ownership == Ownership.FOREIGN;
+  }
+
+  public Readiness withOwnership(Ownership owner) {
+    return new Readiness(askedAt, askedNanos, primary, owner, findings, unverified, retention);
+  }
+
+  public Readiness withStart(long nanos) {
+    return new Readiness(askedAt, nanos, primary, ownership, findings, unverified, retention);
+  }
+
   public Readiness withRetention(List<StandbyRetention> standbys) {
-    return new Readiness(askedAt, askedNanos, primary, watchedOnly, findings, unverified, standbys);
+    return new Readiness(askedAt, askedNanos, primary, ownership, findings, unverified, standbys);
   }
 
   /** Returns this result marked as monitored only. */
   public Readiness asMonitorOnly() {
-    return new Readiness(askedAt, askedNanos, primary, true, findings, unverified, retention);
+    return withOwnership(Ownership.FOREIGN);
   }
 
   /** Returns this result without the findings of one check. */
@@ -139,7 +167,7 @@ public record Readiness(
         askedAt,
         askedNanos,
         primary,
-        watchedOnly,
+        ownership,
         findings.stream().filter(it -> !it.check().equals(check)).toList(),
         unverified,
         retention);
@@ -153,7 +181,7 @@ public record Readiness(
         askedAt,
         askedNanos,
         primary,
-        watchedOnly,
+        ownership,
         findings.stream()
             .filter(it -> !(it.check().equals("no-sign-in") && Objects.equals(it.node(), primary)))
             .toList(),

@@ -101,10 +101,19 @@ public final class ReadinessRules {
         .collect(Collectors.toSet());
   }
 
-  /** Refuses any decision that would change the servers of a monitored-only cluster. */
+  /** Refuses any decision that would change the servers, unless the cluster is known to be ours. */
   public static Decision permitted(Decision decision, Readiness readiness) {
-    if (!decision.outcome().changesServers() || !readiness.watchedOnly()) {
+    if (!decision.outcome().changesServers() || readiness.isOurs()) {
       return decision;
+    }
+    if (!readiness.watchedOnly()) {
+      return refuse(
+          decision,
+          "ownership-unchecked",
+          "no node has responded to a readiness check yet, so another installation or tool may"
+              + " manage the cluster; check that the nodes accept new connections",
+          decision.candidates(),
+          decision.vetoes());
     }
     List<GuardVeto> vetoes = vetoes(readiness);
     return refuse(decision, "watched-only", joinReasons(vetoes), decision.candidates(), vetoes);

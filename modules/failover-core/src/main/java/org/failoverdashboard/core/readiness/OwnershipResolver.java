@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.api.Ownership;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
@@ -95,6 +96,16 @@ public record OwnershipResolver(
   /** Returns whether a server has a marker from before a recovery of this installation's group. */
   public boolean hasInheritedMarker() {
     return servers.stream().flatMap(OwnershipResolver::markers).anyMatch(title::inherits);
+  }
+
+  /** Returns the ownership. The absence of another manager counts only if a server responded. */
+  Ownership resolve() {
+    if (isMonitorOnly()) {
+      return Ownership.FOREIGN;
+    }
+    return isOwnedHere() || respondingServers().findAny().isPresent()
+        ? Ownership.OURS
+        : Ownership.UNKNOWN;
   }
 
   /** Returns whether this installation must not change the servers. */

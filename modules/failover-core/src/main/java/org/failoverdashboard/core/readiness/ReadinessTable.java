@@ -119,9 +119,10 @@ public final class ReadinessTable {
         checkedAt,
         snapshot.nowNanos(),
         snapshot.primary().map(observations -> observations.node().name()).orElse(null),
-        monitorOnly,
+        ownership.resolve(),
         context.found().stream().sorted(Comparator.comparing(Finding::severity)).toList(),
-        UnverifiedChecks.CHECKS.stream().flatMap(row -> row.findings(context)).toList());
+        UnverifiedChecks.CHECKS.stream().flatMap(row -> row.findings(context)).toList(),
+        List.of());
   }
 
   /** Returns false for a check that is left out because the cluster is only monitored. */

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.Ownership;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.domain.AdoptionRules;
 import org.failoverdashboard.core.domain.DecisionFacts;
@@ -288,9 +289,7 @@ public final class ClusterSupervisor {
     state.inheritIncident();
     snapshotFactory.voteOnPromotion(observed);
     PendingOperation adoption = operationRunner.pendingAdoption().orElse(null);
-    supervisorContext
-        .monitors()
-        .setExternallyManaged(cluster, preflightChecks.cached(cluster).watchedOnly());
+    updateOwnership(observed);
     boolean backingOff = state.retryTimer().isBackingOff() && adoption == null;
     FailoverClaim runningClaim = backingOff ? null : failoverResumer.pollClaim().orElse(null);
     if (runningClaim != null) {
@@ -298,9 +297,16 @@ public final class ClusterSupervisor {
       synchronousStandbys.cancel();
       // Ownership is unknown until every node was probed. No failover resumes before then.
       boolean canResume = runningClaim.target() != null || observed.observations().complete();
-      if (canResume && preflightChecks.recent(observed).watchedOnly()) {
-        failoverResumer.yieldToOtherManager(runningClaim);
-        return NextEvaluation.AT_ONCE;
+      if (canResume) {
+        Ownership ownership = preflightChecks.recent(observed).ownership();
+        if (ownership == Ownership.FOREIGN) {
+          failoverResumer.yieldToOtherManager(runningClaim);
+          return NextEvaluation.AT_ONCE;
+        }
+        if (ownership == Ownership.UNKNOWN) {
+          failoverResumer.offer(runningClaim);
+          return NextEvaluation.WHEN_WOKEN;
+        }
       }
       if (adoption != null
           && AdoptionRules.decide(
@@ -390,6 +396,20 @@ public final class ClusterSupervisor {
     return NextEvaluation.WHEN_WOKEN;
   }
 
+  /**
+   * Passes the ownership on to the monitors. No periodic check runs while the primary is lost, so
+   * an unknown ownership is checked here.
+   */
+  private void updateOwnership(ClusterObserved observed) throws InterruptedException {
+    Ownership ownership = preflightChecks.cached(cluster).ownership();
+    if (ownership == Ownership.UNKNOWN && observed.diagnosis().kind().primaryLost()) {
+      ownership = preflightChecks.recent(observed).ownership();
+    }
+    if (ownership != Ownership.UNKNOWN) {
+      supervisorContext.monitors().setExternallyManaged(cluster, ownership == Ownership.FOREIGN);
+    }
+  }
+
   /** Building the snapshot has cast the vote, which is all that a follower adds in these states. */
   private boolean onlyRepeatsVote(DecisionSnapshot snapshot) {
     Diagnosis.Kind previous = lastFollowerKind;
@@ -418,7 +438,7 @@ public final class ClusterSupervisor {
       throws InterruptedException {
     return switch (decision.outcome()) {
       case NOTHING, WATCH ->
-          !preflightChecks.cached(cluster).watchedOnly()
+          preflightChecks.cached(cluster).isOurs()
               && standbyRepointer.reconcile(snapshot.observations(), token);
       case ASK_WITNESSES, ADOPT, FENCE, RELEASE, FAIL_OVER, REFUSE, SWITCH_OVER -> {
         standbyRepointer.cancel();
@@ -444,7 +464,7 @@ public final class ClusterSupervisor {
     if (decision.rule().equals(RuleTable.LEFT_DETACHED_RULE)
         && supervisorContext.leadership().leading()
         && !reattachTimer.isBackingOff()
-        && !preflightChecks.recent(observed).watchedOnly()) {
+        && preflightChecks.recent(observed).isOurs()) {
       if (standbyRepointer.reattach(observed.observations(), token)) {
         reattachTimer.reset();
       } else {

@@ -4,6 +4,7 @@ import java.util.Objects;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.Ownership;
 import org.failoverdashboard.core.domain.AdoptionRules;
 import org.failoverdashboard.core.domain.ApprovalRule;
 import org.failoverdashboard.core.domain.CommitAloneRules;
@@ -74,7 +75,9 @@ final class OperationDispatcher {
     return Objects.requireNonNull(operation.target());
   }
 
-  /** During a failover the request stays pending, and is retried until it expires. */
+  /**
+   * During a failover, or while the ownership is unknown, the request is retried until it expires.
+   */
   private void adoptPrimary(PendingOperation operation, ClusterObserved observed)
       throws InterruptedException {
     long leaseToken = supervisorContext.leadership().token();
@@ -84,8 +87,11 @@ final class OperationDispatcher {
     }
     Decision decision = AdoptionRules.decide(snapshot, requireTarget(operation));
     if (decision.outcome() == DecisionOutcome.ADOPT) {
-      boolean mayFence = !preflightChecks.recent(observed).watchedOnly();
-      primaryReconciler.adopt(operation, snapshot, decision, mayFence, leaseToken);
+      Ownership ownership = preflightChecks.recent(observed).ownership();
+      if (ownership != Ownership.UNKNOWN) {
+        primaryReconciler.adopt(
+            operation, snapshot, decision, ownership == Ownership.OURS, leaseToken);
+      }
     } else {
       operationRunner.refuse(operation, decision, leaseToken);
     }

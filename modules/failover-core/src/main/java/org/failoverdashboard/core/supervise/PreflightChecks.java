@@ -20,7 +20,7 @@ public interface PreflightChecks {
         }
       };
 
-  /** Returns the cached result. */
+  /** Returns the cached result; {@link Readiness#UNCHECKED} if there is none. */
   Readiness cached(ClusterId cluster);
 
   /**
@@ -45,7 +45,10 @@ public interface PreflightChecks {
     return true;
   }
 
-  /** Invalidates the cached result. */
+  /**
+   * Discards the cached result and those of running checks, after evidence that the owner has
+   * changed. The ownership is unknown until the next check.
+   */
   default void invalidate(ClusterId cluster) {}
 
   /** Queries the servers, unless that was done a moment ago. */

@@ -199,7 +199,7 @@ final class SynchronousStandbyManager {
         && context.leadership().leading()
         && !cluster.paused()
         && !snapshot.circumstances().failoverRunning()
-        && !preflight.cached(cluster.id()).watchedOnly();
+        && preflight.cached(cluster.id()).isOurs();
   }
 
   private void prepareStandby(
@@ -295,7 +295,7 @@ final class SynchronousStandbyManager {
       worker.start(
           node,
           () -> {
-            if (!preflight.recent(observed).watchedOnly()) {
+            if (preflight.recent(observed).isOurs()) {
               change.run();
             }
           });

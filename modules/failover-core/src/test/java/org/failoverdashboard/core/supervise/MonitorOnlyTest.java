@@ -95,6 +95,84 @@ class MonitorOnlyTest implements PreflightChecks {
   }
 
   @Test
+  void doesNotFailOverWhileOwnershipIsUnknown() throws InterruptedException {
+    fixture.testCluster = TestCluster.deadPrimary();
+    recentReadiness = Readiness.UNCHECKED;
+    before = Readiness.UNCHECKED;
+
+    supervisor().evaluate();
+
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.repository.log).doesNotContain("claim");
+  }
+
+  @Test
+  void resumesFailoverOnlyOnceOwnershipIsKnown() throws InterruptedException {
+    fixture.testCluster = TestCluster.deadPrimary().detached("beta", 1000).detached("gamma", 1000);
+    fixture.repository.progress =
+        new FailoverProgress(fixture.testCluster.node("beta").id(), true, Map.of());
+    before = Readiness.UNCHECKED;
+    ClusterSupervisor supervisor = supervisor();
+    supervisor.resume(fixture.claim());
+
+    supervisor.evaluate();
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.repository.log).isEmpty();
+
+    before = Readiness.NO_FINDINGS;
+    supervisor.evaluate();
+    assertThat(fixture.servers.log).contains("promote beta");
+  }
+
+  @Test
+  void repointsOnlyOnceOwnershipIsKnown() throws InterruptedException {
+    fixture.testCluster = TestCluster.healthy()
+        .withPrimary("beta")
+        .writes("beta", 2000, 2)
+        .withHistory("beta", 2, "1\t0/3E8\t")
+        .refuses("alpha")
+        .withHistory("gamma", 1, "").receivesNothing("gamma", 900);
+    fixture.servers.upstreams.put("gamma", "host=elsewhere");
+    recentReadiness = Readiness.UNCHECKED;
+    ClusterSupervisor supervisor = supervisor();
+
+    evaluateTwice(supervisor);
+    assertThat(fixture.servers.log).isEmpty();
+
+    recentReadiness = Readiness.NO_FINDINGS;
+    evaluateTwice(supervisor);
+    assertThat(fixture.servers.log).contains("follow gamma");
+  }
+
+  private void evaluateTwice(ClusterSupervisor supervisor) throws InterruptedException {
+    supervisor.evaluate();
+    fixture.advance(Duration.ofMillis(400));
+    supervisor.evaluate();
+  }
+
+  @Test
+  void fencesAFormerPrimaryBeforeTheFirstPeriodicCheck() throws InterruptedException {
+    fixture.testCluster = TestCluster.healthy().writes("beta", 1100, 2).withPrimary("beta");
+    fixture.servers.downNodes.clear();
+    recentReadiness = Readiness.UNCHECKED;
+    before = Readiness.NO_FINDINGS;
+
+    supervisor().evaluate();
+
+    assertThat(fixture.servers.log).anyMatch(step -> step.matches("fence.* alpha.*"));
+  }
+
+  @Test
+  void checksUnknownOwnershipWhileThePrimaryIsLost() throws InterruptedException {
+    fixture.testCluster = TestCluster.deadPrimary();
+    recentReadiness = Readiness.UNCHECKED;
+
+    supervisor().evaluate();
+
+    assertThat(fixture.externallyManaged).isTrue();
+  }
+
+  @Test
   void doesNotReattachStandbys() throws InterruptedException {
     fixture.testCluster =
         TestCluster.healthy()

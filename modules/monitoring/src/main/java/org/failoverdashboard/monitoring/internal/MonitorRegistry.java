@@ -138,9 +138,12 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
       ClusterMonitor clusterMonitor =
           monitors.computeIfAbsent(
               cluster.id(),
-              _ ->
-                  new ClusterMonitor(
-                      cluster, monitoringListener, keepaliveRequester::observed, time));
+              id -> {
+                // A keepalive request changes a setting, so it waits until the ownership is known.
+                keepaliveRequester.setExternallyManaged(id, true);
+                return new ClusterMonitor(
+                    cluster, monitoringListener, keepaliveRequester::observed, time);
+              });
       NodeId promoted = emergencyPrimaries.get(cluster.id());
       clusterMonitor.changed(
           promoted == null ? cluster : cluster.withTerm(cluster.term(), promoted));

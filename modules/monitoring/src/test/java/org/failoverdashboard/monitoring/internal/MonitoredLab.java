@@ -98,6 +98,7 @@ final class MonitoredLab implements AutoCloseable {
             "test",
             time);
     monitorRegistry.reconcile();
+    inventory.clusters().forEach(it -> monitorRegistry.setExternallyManaged(it.id(), false));
     monitorRegistry.warmConnections(new RoundRobinBatcher(1));
   }
 

@@ -109,7 +109,7 @@ public final class OperationRunner {
       refuse(operation, decision, token);
       return;
     }
-    if (preflightChecks.claimOwnership(observed).watchedOnly()) {
+    if (!preflightChecks.claimOwnership(observed).isOurs()) {
       return; // The next attempt refuses the operation with the reason.
     }
     Cluster cluster = observed.observations().cluster();

@@ -589,9 +589,8 @@ public final class RejoinCoordinator {
   /** While the primary may run on old data, any other node may hold rows that it lacks. */
   private boolean mayModify(ClusterObservations observations, NodeObservations formerPrimary) {
     Cluster cluster = observations.cluster();
-    boolean pausedOrMonitorOnly =
-        cluster.paused() || preflightChecks.cached(cluster.id()).watchedOnly();
-    return !pausedOrMonitorOnly
+    return !cluster.paused()
+        && preflightChecks.cached(cluster.id()).isOurs()
         && observations.verification() == null
         && !formerPrimary.node().maintenance()
         && !formerPrimary.acceptsWrites();

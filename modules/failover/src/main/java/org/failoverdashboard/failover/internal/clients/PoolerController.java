@@ -203,7 +203,8 @@ final class PoolerController {
       pause = new Pause(route, context.time().nanoTime(), SHORT_ROUTE_TIMEOUT);
     } else if (route != null && !route.primary().equals(primary.id()) && context.mayAct(cluster)) {
       dropConnections(route.primary());
-    } else {
+    } else if (route == null || context.isOwnershipKnown(cluster)) {
+      // An outdated route is kept until then, because its connections may have to be dropped.
       context.store().write(cluster, pooler.address(), new Route(primary.id(), List.of()));
       reconciled = desiredState;
     }

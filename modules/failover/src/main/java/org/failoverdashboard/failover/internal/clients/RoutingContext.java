@@ -15,6 +15,7 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.Ownership;
 import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
@@ -47,7 +48,11 @@ public record RoutingContext(
    */
   boolean mayAct(ClusterId cluster) {
     return leadership.leading()
-        && (managers.manages(cluster) || !readiness.cached(cluster).watchedOnly());
+        && (managers.manages(cluster) || readiness.cached(cluster).isOurs());
+  }
+
+  boolean isOwnershipKnown(ClusterId cluster) {
+    return readiness.cached(cluster).ownership() != Ownership.UNKNOWN;
   }
 
   Optional<Node> primary(ClusterId id) {

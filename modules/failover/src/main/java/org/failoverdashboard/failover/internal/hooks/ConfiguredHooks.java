@@ -18,6 +18,7 @@ import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.HookStatus;
+import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.HookRunner;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
@@ -146,8 +147,7 @@ public final class ConfiguredHooks implements HookRunner {
     }
     tester.startDueTests(
         clusters.stream()
-            .filter(cluster ->
-                readiness.latest(cluster.id()).filter(it -> !it.watchedOnly()).isPresent())
+            .filter(cluster -> readiness.latest(cluster.id()).filter(Readiness::isOurs).isPresent())
             .toList());
     failures.refresh();
   }

@@ -57,6 +57,10 @@ final class JobPlanner {
       return Optional.of(
           "The cluster is only monitored. Use its own manager, for example patronictl restart or reinit.");
     }
+    if (!context.readiness().cached(cluster.id()).isOurs()) {
+      return Optional.of(
+          "The ownership of the cluster has not been checked yet. Try again in a few seconds.");
+    }
     if (kind == JobKind.RESTART
         && !context.commands().has(Hook.RESTART, cluster.name())
         && cluster.nodes().stream()

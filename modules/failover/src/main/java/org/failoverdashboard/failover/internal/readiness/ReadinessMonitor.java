@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiPredicate;
@@ -28,6 +30,7 @@ import org.failoverdashboard.core.api.ClusterDependents;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.api.Ownership;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.SettingComparison;
 import org.failoverdashboard.core.archive.ArchiveGap;
@@ -110,6 +113,9 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       Readiness readiness,
       List<Finding> reported) {}
 
+  /** One inspection of all servers of a cluster. */
+  private record Inspection(long number, long startNanos, OwnershipResolver ownership) {}
+
   private volatile Function<ClusterId, List<ClientProblem>> clientProblems = _ -> List.of();
   private volatile Supplier<Map<NodeId, String>> slotNameSupplier = Map::of;
 
@@ -158,6 +164,13 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   private final RoundRobinBatcher singleNodeBatcher =
       new RoundRobinBatcher(TICKS_PER_CYCLE * SINGLE_NODE_FACTOR);
   private final Map<ClusterId, Known> known = new ConcurrentHashMap<>();
+
+  /** Numbers the inspections in the order of their start. */
+  private final AtomicLong inspections = new AtomicLong();
+
+  /** The number of each cluster's last stored inspection or invalidation. */
+  private final Map<ClusterId, Long> newestInspections = new ConcurrentHashMap<>();
+
   private final Set<ClusterId> runningChecks = ConcurrentHashMap.newKeySet();
 
   /** One lock per cluster, so that concurrent callers share one inspection. */
@@ -248,9 +261,10 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
             .all(); // The first clusters of a lost region must not slow down the failovers of the
     // last.
     int rechecks = FailoverQueue.isBusy(clusters, time.nanoTime()) ? 0 : MAX_RECHECKS_PER_TICK;
-    known
-        .keySet()
-        .retainAll(clusters.stream().map(ReadinessMonitor::clusterId).collect(Collectors.toSet()));
+    Set<ClusterId> ids =
+        clusters.stream().map(ReadinessMonitor::clusterId).collect(Collectors.toSet());
+    known.keySet().retainAll(ids);
+    newestInspections.keySet().retainAll(ids);
     checkedProblems.keySet().retainAll(known.keySet());
     checkedSafeguards.keySet().retainAll(known.keySet());
     checkedGaps.keySet().retainAll(known.keySet());
@@ -283,7 +297,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
             || (leadership.leading()
                 && dependents.apply(clusterId(observed)).awaitsAny()
                 && latestResultWithin(RECONNECT_INTERVAL, observed).isEmpty())
-            || (hasUnconfirmedBlocker(observed)
+            || ((hasUnconfirmedBlocker(observed) || canResolveOwnership(observed))
                 && latestResultWithin(FRESH_RESULT_AGE, observed).isEmpty()));
   }
 
@@ -299,6 +313,12 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         && last.readiness().findings().stream()
             .anyMatch(
                 it -> it.severity().forbidsSwitchover() && !containsFinding(last.reported(), it));
+  }
+
+  /** Returns whether the ownership is unknown although a node responds to monitoring. */
+  private boolean canResolveOwnership(ClusterObserved observed) {
+    return cached(clusterId(observed)).ownership() == Ownership.UNKNOWN
+        && observed.observations().nodes().stream().anyMatch(node -> node.current().isPresent());
   }
 
   /** Returns whether the cluster has changed since its last check. */
@@ -319,9 +339,14 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         || ReplayBacklog.haveChanged(
             nodeViews.apply(before.cluster()),
             checkedBacklogs.getOrDefault(clusterId(observed), List.of()))
-        || !ServerInspector.unavailableNodes(observed).containsAll(before.away())
+        || hasNodeReturned(observed)
         || !before.problems().equals(RecoveryChecks.observedProblems(observed.observations()))
         || (isHealthy(observed) && !before.whole());
+  }
+
+  private boolean hasNodeReturned(ClusterObserved observed) {
+    Known before = known.get(clusterId(observed));
+    return before != null && !ServerInspector.unavailableNodes(observed).containsAll(before.away());
   }
 
   /** What was found in the middle of a switchover, say, is wrong once that is undone. */
@@ -393,7 +418,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   @Override
   public Readiness cached(ClusterId cluster) {
-    Readiness last = latest(cluster).orElse(Readiness.NO_FINDINGS);
+    Readiness last = latest(cluster).orElse(Readiness.UNCHECKED);
     return managerClient.manages(cluster) ? last.asMonitorOnly() : last;
   }
 
@@ -462,7 +487,12 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   /** Drops the cached result, so that the cluster is checked again soon. */
   @Override
   public void invalidate(ClusterId cluster) {
-    known.remove(cluster);
+    known.compute(
+        cluster,
+        (id, _) -> {
+          newestInspections.put(id, inspections.incrementAndGet());
+          return null;
+        });
   }
 
   @Override
@@ -514,9 +544,12 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     Optional<Readiness> recentResult =
         latestResultWithin(
             isOwnedHere(clusterId(observed)) ? MAX_RESULT_AGE : FRESH_RESULT_AGE, observed);
-    return recentResult.isPresent()
-        ? recentResult.get()
-        : check(observed, node -> inspector.inspectQuickly(node, observed));
+    if (recentResult.isPresent() && !(canResolveOwnership(observed) && hasNodeReturned(observed))) {
+      return recentResult.get();
+    }
+    Readiness quickResult = check(observed, node -> inspector.inspectQuickly(node, observed));
+    // The short timeout is not enough for distant or busy servers.
+    return canResolveOwnership(observed) ? check(observed) : quickResult;
   }
 
   @Override
@@ -598,25 +631,20 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       UnaryOperator<OwnershipRecord> adjustRecord)
       throws InterruptedException {
     Cluster cluster = observed.observations().cluster();
-    OwnershipResolver resolvedOwnership = ownership(cluster, inspectNode, adjustRecord);
-    OwnershipResolver ownership =
-        markerReconciler.test(observed, resolvedOwnership)
-            ? resolvedOwnership
-            : ownership(cluster, inspectNode, adjustRecord);
+    Inspection first = inspect(cluster, inspectNode, adjustRecord);
+    Inspection inspection =
+        markerReconciler.test(observed, first.ownership())
+            ? first
+            : inspect(cluster, inspectNode, adjustRecord);
+    OwnershipResolver ownership = inspection.ownership();
     List<ClientProblem> problems = clientProblems.apply(cluster.id());
-    checkedProblems.put(cluster.id(), problems);
     List<ArchiveGap> gaps = archiveGaps.apply(cluster.id());
-    checkedGaps.put(cluster.id(), gaps);
     ClusterDependents remembered = dependents.apply(cluster.id());
-    checkedDependents.put(cluster.id(), remembered);
     Set<Safeguard> expected = safeguards.apply(cluster.id());
-    checkedSafeguards.put(cluster.id(), expected);
     HostFacts hostFacts = hosts.facts(observed.observations());
-    checkedHosts.put(cluster.id(), hostFacts);
     List<ReplayBacklog> backlogs =
         ReplayBacklog.of(
             nodeViews.apply(cluster), checkedBacklogs.getOrDefault(cluster.id(), List.of()));
-    checkedBacklogs.put(cluster.id(), backlogs);
     Readiness readiness =
         ReadinessTable.of(
             snapshotProvider.apply(observed),
@@ -631,21 +659,58 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
             ownership,
             time.now());
     Optional<Readiness> lastReadiness = latest(cluster.id());
+    // Servers that do not respond are no evidence of another owner.
+    boolean stillOurs =
+        !readiness.watchedOnly() && lastReadiness.filter(Readiness::isOurs).isPresent();
     Readiness now =
-        readiness.withRetention(
-            new StandbyRetentionRules(
-                    observed.observations(),
-                    ownership.servers(),
-                    slotNameSupplier.get(),
-                    lastReadiness.orElse(Readiness.NO_FINDINGS),
-                    readiness)
-                .evaluate());
-    known.compute(cluster.id(), (id, before) -> nextState(observed, ownership, before, now));
-    if (!lastReadiness.map(Readiness::findings).equals(Optional.of(now.findings()))
-        || !lastReadiness.map(Readiness::unverified).equals(Optional.of(now.unverified()))) {
+        readiness
+            .withOwnership(stillOurs ? Ownership.OURS : readiness.ownership())
+            .withStart(inspection.startNanos())
+            .withRetention(
+                new StandbyRetentionRules(
+                        observed.observations(),
+                        ownership.servers(),
+                        slotNameSupplier.get(),
+                        lastReadiness.orElse(Readiness.NO_FINDINGS),
+                        readiness)
+                    .evaluate());
+    AtomicBoolean changed = new AtomicBoolean();
+    Known stored =
+        known.compute(
+            cluster.id(),
+            (id, before) -> {
+              if (newestInspections.merge(id, inspection.number(), Math::max)
+                  > inspection.number()) {
+                return before;
+              }
+              checkedProblems.put(id, problems);
+              checkedGaps.put(id, gaps);
+              checkedDependents.put(id, remembered);
+              checkedSafeguards.put(id, expected);
+              checkedHosts.put(id, hostFacts);
+              checkedBacklogs.put(id, backlogs);
+              changed.set(
+                  before == null
+                      || !before.readiness().findings().equals(now.findings())
+                      || !before.readiness().unverified().equals(now.unverified()));
+              return nextState(observed, ownership, before, now);
+            });
+    if (changed.get()) {
       changeListener.accept(new ReadinessChanged(cluster, now));
     }
-    return now;
+    // A superseded check must not permit a change that the newer state forbids.
+    Readiness newest = stored == null ? Readiness.UNCHECKED : stored.readiness();
+    return now.isOurs() && !newest.isOurs() ? newest : now;
+  }
+
+  private Inspection inspect(
+      Cluster cluster,
+      Function<Node, ServerInspection> inspectNode,
+      UnaryOperator<OwnershipRecord> adjustRecord)
+      throws InterruptedException {
+    long number = inspections.incrementAndGet();
+    long startNanos = time.nanoTime();
+    return new Inspection(number, startNanos, ownership(cluster, inspectNode, adjustRecord));
   }
 
   private OwnershipResolver ownership(

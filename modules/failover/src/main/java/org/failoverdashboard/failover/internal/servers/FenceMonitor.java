@@ -127,7 +127,7 @@ public final class FenceMonitor {
   }
 
   private boolean isSuspended(Cluster cluster) {
-    return cluster.paused() || preflightChecks.cached(cluster.id()).watchedOnly();
+    return cluster.paused() || !preflightChecks.cached(cluster.id()).isOurs();
   }
 
   /**

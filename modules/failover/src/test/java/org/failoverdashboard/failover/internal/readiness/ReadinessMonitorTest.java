@@ -23,13 +23,17 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.ManagerStatus;
+import org.failoverdashboard.core.api.Ownership;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.readiness.DeploymentFacts;
 import org.failoverdashboard.core.readiness.OwnershipRecord;
+import org.failoverdashboard.core.readiness.ServerInspection;
+import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.supervise.fleet.FailoverCircuitBreaker;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.operations.ManagerClient;
+import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.internal.Batchers;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
@@ -55,6 +59,9 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** No servers run; each test defines how connections fail. */
 class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time {
+  private static final int CLOSED_PORT = PortAllocator.shared().next();
+  private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 1));
+
   private final List<String> inspectedNodes = new ArrayList<>();
   private final Map<String, Duration> timeouts = new HashMap<>();
   private final List<DomainEvent> events = new ArrayList<>();
@@ -66,6 +73,11 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   private boolean patroniConfigured;
   private List<Node> nodes = List.of(node("alpha", 1), node("beta", 2));
   private long nanos;
+
+  /** The shortest timeout within which beta answers an inspection. */
+  private Duration standbyResponseTime = Duration.ofDays(1);
+
+  private Runnable duringNextInspection = () -> {};
   private final FakeHostScript hostScript = new FakeHostScript();
   private final ReadinessMonitor monitor =
       new ReadinessMonitor(
@@ -315,6 +327,74 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
     assertThat(inspectedNodes).containsExactly("beta", "beta");
   }
 
+  @Test
+  void ownershipIsUnknownUntilAServerResponds() throws InterruptedException {
+    assertThat(monitor.cached(CLUSTER).ownership()).isEqualTo(Ownership.UNKNOWN);
+    respondingNodes.add("beta");
+    monitor.checkDueClusters();
+    assertThat(monitor.cached(CLUSTER).ownership()).isEqualTo(Ownership.UNKNOWN);
+
+    standbyResponseTime = Duration.ZERO;
+    nanos += Duration.ofSeconds(4).toNanos();
+    monitor.checkDueClusters();
+
+    assertThat(monitor.cached(CLUSTER).ownership()).isEqualTo(Ownership.OURS);
+  }
+
+  @Test
+  void staysOursWhenNoServerResponds() throws InterruptedException {
+    standbyResponseTime = Duration.ZERO;
+    advanceAndCheck();
+
+    standbyResponseTime = Duration.ofDays(1);
+    advanceAndCheck();
+    advanceAndCheck();
+
+    assertThat(monitor.cached(CLUSTER).ownership()).isEqualTo(Ownership.OURS);
+  }
+
+  @Test
+  void waitsForASlowServerIfOwnershipIsUnknown() throws InterruptedException {
+    diagnosisKind = Kind.PRIMARY_DEAD;
+    respondingNodes.add("beta");
+    standbyResponseTime = Duration.ofSeconds(1);
+
+    assertThat(monitor.recent(observeCluster()).ownership()).isEqualTo(Ownership.OURS);
+  }
+
+  @Test
+  void olderCheckDoesNotOverwriteANewerOne() throws InterruptedException {
+    duringNextInspection =
+        () -> {
+          wrongPasswords.add("beta");
+          monitor.checkDueClusters();
+        };
+
+    monitor.checkNow(observeCluster());
+
+    assertThat(monitor.cached(CLUSTER).findings())
+        .extracting(Finding::check)
+        .contains("password-refused");
+    assertThat(changes).hasSize(1);
+  }
+
+  @Test
+  void checkThatStartedBeforeAnInvalidationPermitsNothing() throws InterruptedException {
+    standbyResponseTime = Duration.ZERO;
+    duringNextInspection = () -> monitor.invalidate(CLUSTER);
+
+    assertThat(monitor.checkNow(observeCluster()).isOurs()).isFalse();
+    assertThat(monitor.latest(CLUSTER)).isEmpty();
+    assertThat(monitor.checkNow(observeCluster()).isOurs()).isTrue();
+  }
+
+  @Test
+  void slowCheckIsAsOldAsItsStart() throws InterruptedException {
+    duringNextInspection = () -> nanos += Duration.ofSeconds(6).toNanos();
+
+    assertThat(monitor.checkNow(observeCluster()).askedNanos()).isZero();
+  }
+
   /** Patroni may restart the primary at once. */
   @Test
   void treatsClusterAsPatroniManagedAsSoonAsConfigured() throws InterruptedException {
@@ -389,7 +469,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   }
 
   private static Node node(String name, int id) {
-    HostPort unreachableAddress = new HostPort("127.0.0.1", 1);
+    HostPort unreachableAddress = new HostPort("127.0.0.1", CLOSED_PORT);
     return NodeFixtures.node(new UUID(2, id), name, "eu", unreachableAddress);
   }
 
@@ -418,10 +498,21 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   }
 
   @Override
+  @SuppressWarnings("unchecked") // Only inspections connect to a standby.
   public <T> T withNewConnection(Node node, Duration timeout, Work<T> work) throws SQLException {
     inspectedNodes.add(node.name());
     timeouts.put(node.name(), timeout);
-    throw new SQLException("no", wrongPasswords.contains(node.name()) ? "28P01" : "08001");
+    String sqlState = wrongPasswords.contains(node.name()) ? "28P01" : "08001";
+    if (node.name().equals("beta")) {
+      Runnable action = duringNextInspection;
+      duringNextInspection = () -> {};
+      action.run();
+      if (timeout.compareTo(standbyResponseTime) >= 0) {
+        Fact role = new Fact(ServerInspection.Kind.SERVER, "standby", "180000", "failover");
+        return (T) new ServerInspection(node, null, List.of(), List.of(role));
+      }
+    }
+    throw new SQLException("no", sqlState);
   }
 
   @Override
