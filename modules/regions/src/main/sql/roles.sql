@@ -43,7 +43,7 @@ DO $$ BEGIN
     GRANT pg_checkpoint TO failover_act;
     EXECUTE 'GRANT ALTER SYSTEM ON PARAMETER
       primary_conninfo, primary_slot_name, synchronous_standby_names, synchronous_commit,
-      default_transaction_read_only, wal_receiver_timeout, wal_keep_size
+      default_transaction_read_only, wal_receiver_timeout, wal_keep_size, max_slot_wal_keep_size
       TO failover_act';
   END IF;
 END $$;

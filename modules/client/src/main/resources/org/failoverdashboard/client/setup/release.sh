@@ -242,6 +242,7 @@ main() {
   fi
   remove_temporary_retention
   reset_setting wal_keep_size '[0-9]+B'
+  reset_setting max_slot_wal_keep_size '[0-9]+B'
   reset_setting synchronous_standby_names 'ANY 1 \(("[^"]+", )*"failover-dashboard: managed"\)'
   reload_if_requested
   release_host_access

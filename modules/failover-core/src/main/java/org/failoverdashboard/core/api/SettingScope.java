@@ -26,7 +26,12 @@ public enum SettingScope {
           """);
 
   private static final Set<String> MANAGED_NAMES =
-      Set.of("hot_standby_feedback", "synchronous_commit", "wal_keep_size", "wal_receiver_timeout");
+      Set.of(
+          "hot_standby_feedback",
+          "max_slot_wal_keep_size",
+          "synchronous_commit",
+          "wal_keep_size",
+          "wal_receiver_timeout");
 
   public static SettingScope of(String name) {
     if (NODE_PATTERN.matcher(name).matches()) {

@@ -170,7 +170,11 @@ final class ServerAccessChecks {
               WORTH_KNOWING,
               "the Failover Dashboard role lacks an optional monitoring privilege",
               missingPrivileges(
-                  "watch", "read-histories", "read-access-rules", "set-wal-receiver-timeout"),
+                  "watch",
+                  "read-histories",
+                  "read-access-rules",
+                  "set-wal-receiver-timeout",
+                  "set-max-slot-wal-keep-size"),
               "Monitoring is limited because the Failover Dashboard role lacks optional"
                   + " privileges: {name}.",
               "For full monitoring, grant them as a superuser on the primary, in the"

@@ -22,7 +22,12 @@ public record LogicalSlotRules(List<LogicalSlot> originals, LogicalSlotState ser
   public static final String SLOT_LOSS_RULE = "logical-slot-loss";
 
   /** A change to the server. */
-  public sealed interface Task {}
+  public sealed interface Task {
+    /** Such a task also runs during a pause, so that no copy fills the disk. */
+    default boolean releasesWal() {
+      return this instanceof Advance || this instanceof Drop;
+    }
+  }
 
   /** Turns a setting on. */
   public record Enable(String setting) implements Task {}

@@ -62,8 +62,20 @@ public final class SlotRules {
         servers.stream()
             .anyMatch(it -> it.node().id().equals(cluster.primary()) && !it.inRecovery());
     return primaryPresent
-        ? new SlotRules(cluster, servers, slotNamesByNode).planTasks()
+        ? new SlotRules(cluster, servers, slotNamesByNode)
+            .planTasks().stream()
+                .filter(task -> !cluster.paused() || runsDuringPause(cluster, task))
+                .toList()
         : List.of();
+  }
+
+  /** A pause leaves only the tasks that keep the copies from filling a disk. */
+  private static boolean runsDuringPause(Cluster cluster, SlotTask task) {
+    return switch (task) {
+      case Advance _, Warn _ -> true;
+      case Drop drop -> drop.overLimit() && !drop.on().id().equals(cluster.primary());
+      case Create _, Renew _ -> false;
+    };
   }
 
   private List<SlotTask> planTasks() {

@@ -35,6 +35,7 @@ class SlotRulesTest {
   private final Map<NodeId, String> slotNames = new HashMap<>();
   private final List<String> unresponsiveNodes = new ArrayList<>();
   private boolean primaryWritable = true;
+  private boolean paused;
   private Set<String> awaitedNames = Set.of();
 
   SlotRulesTest() {
@@ -352,6 +353,27 @@ class SlotRulesTest {
     assertThat(tasks()).isEmpty();
   }
 
+  @Test
+  void advancesCopiesButCreatesNoneDuringAPause() {
+    paused = true;
+    setSlots("beta", new ReplicationSlot("gamma", false, new Lsn(40), 60, false, false));
+
+    assertThat(tasks()).containsExactly(new Advance(beta, "gamma", new Lsn(80)));
+  }
+
+  @Test
+  void dropsAnOversizedCopyButNotItsOriginalDuringAPause() {
+    paused = true;
+    unresponsiveNodes.add("gamma");
+    var oversized = new ReplicationSlot("gamma", false, new Lsn(1), LIMIT_BYTES + 1, false, false);
+    setSlots("alpha", oversized);
+    setSlots("beta", oversized);
+
+    assertThat(tasks())
+        .singleElement()
+        .isInstanceOfSatisfying(Drop.class, drop -> assertThat(drop.on()).isEqualTo(beta));
+  }
+
   private void setUpAllSlots() {
     setSlots(
         "alpha",
@@ -383,7 +405,7 @@ class SlotRulesTest {
             List.of(alpha, beta, gamma),
             1,
             alpha.id(),
-            false,
+            paused,
             1);
     List<ServerSlotState> servers = new ArrayList<>();
     addIfResponding(servers, server(alpha, !primaryWritable, "", 100, 100));

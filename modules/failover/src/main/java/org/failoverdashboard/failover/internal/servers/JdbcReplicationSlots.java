@@ -8,12 +8,15 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.SlotSizeLimit;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.failover.domain.ReplicationSlot;
 import org.failoverdashboard.failover.domain.ServerSlotState;
+import org.failoverdashboard.failover.domain.SlotLimitState;
 import org.failoverdashboard.failover.domain.SlotTask;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +64,15 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
       from pg_replication_slots s where slot_type = 'physical' and not temporary
       """
           .replace("{invalidated}", INVALIDATED_CONDITION);
+
+  /** Returns no row for a server with neither slots nor a limit. */
+  private static final String LIMITED_SLOTS_SQL =
+      """
+      select pg_is_in_recovery(), limited_slots
+      from (select array(select slot_name::text from pg_replication_slots s where not temporary
+                           and to_jsonb(s) ->> 'synced' is distinct from 'true') as limited_slots) server
+      where limited_slots <> '{}' or current_setting('max_slot_wal_keep_size') <> '-1'
+      """;
 
   /** Reserves WAL at once, not only when its standby comes. */
   private static final String CREATE_SLOT_SQL =
@@ -182,6 +194,34 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
       case SlotTask.Drop drop -> returnsRow(drop.on(), DROP_SQL, drop.slot());
       case SlotTask.Warn _ -> true;
     };
+  }
+
+  @Override
+  public Optional<SlotLimitState> readLimit(Node node) throws NodeOperationException {
+    record Slots(boolean inRecovery, Set<String> names) {}
+    return sql.run(
+        node,
+        connection -> {
+          Slots slots =
+              Sql.first(
+                  connection,
+                  LIMITED_SLOTS_SQL,
+                  row -> new Slots(row.getBoolean(1), toNameSet(row.getArray(2))));
+          return slots == null
+              ? Optional.empty()
+              : SlotSizeLimit.readIfChangeable(connection)
+                  .map(limit -> new SlotLimitState(slots.inRecovery(), slots.names(), limit));
+        });
+  }
+
+  @Override
+  public void writeLimit(Node node, long bytes) throws NodeOperationException {
+    sql.run(
+        node,
+        connection -> {
+          SlotSizeLimit.write(connection, bytes);
+          return node;
+        });
   }
 
   private static boolean recreateSlot(Connection connection, String slot) throws SQLException {

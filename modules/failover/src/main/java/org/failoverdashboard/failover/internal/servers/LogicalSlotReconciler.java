@@ -53,7 +53,7 @@ public final class LogicalSlotReconciler
   /** How long an automatic switch back waits for the slots of a rejoined node. */
   private static final Duration REJOIN_GRACE = Duration.ofMinutes(2);
 
-  /** A readiness check may have read a node this long before its result is dated. */
+  /** A readiness check that starts this soon after a rejoin may not have reached the node. */
   private static final Duration READINESS_CHECK_DURATION = Duration.ofSeconds(3);
 
   /** The background work for one node. */
@@ -149,7 +149,7 @@ public final class LogicalSlotReconciler
     return readiness.logicalSlots(cluster.id()).stream()
             .flatMap(server -> server.slots().stream())
             .anyMatch(slot -> preservesSlots || LogicalSlot.isCopy(slot.name()))
-        && !readiness.cached(cluster.id()).watchedOnly();
+        && readiness.cached(cluster.id()).isOurs();
   }
 
   private boolean isPreparing(Cluster cluster, Node node, Worker worker) {
@@ -165,7 +165,6 @@ public final class LogicalSlotReconciler
   private boolean mayChangeSlots(ClusterObserved observed) {
     return writer.leadership().leading()
         && ReplicationSlotReconciler.acceptsWrites(observed)
-        && !observed.observations().cluster().paused()
         && !snapshots.snapshot(observed).circumstances().failoverRunning();
   }
 
@@ -211,6 +210,9 @@ public final class LogicalSlotReconciler
         new LogicalSlotRules(needsSlotCopies ? primaryState.originals() : List.of(), nodeState);
     List<LogicalSlotRules.Task> creationTasks = new ArrayList<>();
     for (LogicalSlotRules.Task task : rules.tasks(cluster.policy().slotLimitBytes())) {
+      if (cluster.paused() && !task.releasesWal()) {
+        continue;
+      }
       switch (task) {
         case LogicalSlotRules.Create _ -> creationTasks.add(task);
         case LogicalSlotRules.Drop _ -> writer.execute(cluster, node, task, TASK_TIMEOUT);

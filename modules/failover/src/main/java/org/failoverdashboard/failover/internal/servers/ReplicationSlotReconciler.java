@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -21,6 +22,7 @@ import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.domain.OrphanSlot;
 import org.failoverdashboard.failover.domain.ServerSlotState;
+import org.failoverdashboard.failover.domain.SlotLimitState;
 import org.failoverdashboard.failover.domain.SlotRules;
 import org.failoverdashboard.failover.domain.SlotTask;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -32,8 +34,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
  * Maintains the replication slots of each cluster according to {@link SlotRules}. It runs while the
- * primary accepts writes and the cluster is not paused, including while commits wait for a standby
- * that may lack its slot.
+ * primary accepts writes, including while commits wait for a standby that may lack its slot.
  *
  * <p>It also stores each standby's upstream, which a detach erases.
  */
@@ -122,6 +123,7 @@ public final class ReplicationSlotReconciler {
 
   private boolean isNewCluster(Cluster cluster) {
     return cluster.nodes().size() > 1
+        && !cluster.paused()
         && !reconciledClusters.contains(cluster.id())
         && preflightChecks.isOwnedHere(cluster.id())
         && mayModifySlots(cluster);
@@ -142,7 +144,9 @@ public final class ReplicationSlotReconciler {
       for (ClusterObserved observed : clusters) {
         if (acceptsWrites(observed) && mayModifySlots(observed.observations().cluster())) {
           reconcile(observed, storedValues, storedUpstreams, orphanNames);
-          reconciledClusters.add(observed.observations().cluster().id());
+          if (!observed.observations().cluster().paused()) {
+            reconciledClusters.add(observed.observations().cluster().id());
+          }
         }
       }
     } catch (InterruptedException interrupted) {
@@ -151,7 +155,7 @@ public final class ReplicationSlotReconciler {
   }
 
   private boolean mayModifySlots(Cluster cluster) {
-    return !cluster.paused() && !preflightChecks.cached(cluster.id()).watchedOnly();
+    return preflightChecks.cached(cluster.id()).isOurs();
   }
 
   static boolean acceptsWrites(ClusterObserved observed) {
@@ -186,13 +190,47 @@ public final class ReplicationSlotReconciler {
             .toList();
     Collection<ServerSlotState> servers =
         parallelExecutor.begin(respondingNodes, slots::read).await().values();
-    saveChangedValues(servers, ServerSlotState::upstream, storedUpstreams, upstreamStore);
+    if (!cluster.paused()) {
+      saveChangedValues(servers, ServerSlotState::upstream, storedUpstreams, upstreamStore);
+    }
     Map<NodeId, String> allSlotNames =
         saveChangedValues(servers, ServerSlotState::ownSlot, storedValues, slotNameStore);
     List<SlotTask> tasks = SlotRules.tasks(cluster, List.copyOf(servers), allSlotNames);
     forgetResolvedWarnings(servers, tasks);
     executeTasks(observed, tasks);
-    dropOrphans(cluster, servers, orphanNames.getOrDefault(cluster.id(), Set.of()));
+    Set<String> formerNames = orphanNames.getOrDefault(cluster.id(), Set.of());
+    if (!cluster.paused()) {
+      dropOrphans(cluster, servers, formerNames);
+    }
+    Set<String> nodeSlots = new HashSet<>(formerNames);
+    cluster.nodes().forEach(node -> nodeSlots.add(allSlotNames.getOrDefault(node.id(), "")));
+    parallelExecutor
+        .begin(respondingNodes, node -> applySizeLimit(cluster, node, nodeSlots))
+        .await();
+  }
+
+  /** The next round retries a failure. */
+  private Node applySizeLimit(Cluster cluster, Node node, Set<String> nodeSlots) {
+    try {
+      Long bytes =
+          slots.readLimit(node).flatMap(it -> it.change(cluster, node, nodeSlots)).orElse(null);
+      if (bytes != null && leadership.leading()) {
+        slots.writeLimit(node, bytes);
+        emitter.write(
+            cluster.name(),
+            "node.wal_retention_changed",
+            Actor.observer(monitoring.instanceName()),
+            null,
+            bytes == 0
+                ? "the managed max_slot_wal_keep_size was removed from " + node.name()
+                : "max_slot_wal_keep_size now limits the slot copies on %s to %d bytes"
+                    .formatted(node.name(), bytes),
+            Map.of("node", node.name()));
+      }
+    } catch (NodeOperationException failure) {
+      LOG.log(Level.WARNING, "max_slot_wal_keep_size of {0}: {1}", node.name(), failure.reason());
+    }
+    return node;
   }
 
   private void dropOrphans(Cluster cluster, Collection<ServerSlotState> servers, Set<String> names)
@@ -327,5 +365,13 @@ public final class ReplicationSlotReconciler {
 
     /** Returns whether there was something to do. */
     boolean execute(SlotTask task) throws NodeOperationException;
+
+    /**
+     * Returns empty if the server has neither slots nor a limit, or the limit cannot be changed.
+     */
+    Optional<SlotLimitState> readLimit(Node node) throws NodeOperationException;
+
+    /** Sets the managed {@code max_slot_wal_keep_size}, or removes it for 0. */
+    void writeLimit(Node node, long bytes) throws NodeOperationException;
   }
 }

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -24,6 +25,7 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.SlotSizeLimit;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.plan.NodeOperations;
@@ -47,6 +49,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Replication slots on real servers that keep no WAL but what a slot makes them keep. {@code
@@ -392,6 +396,68 @@ final class JdbcReplicationSlotsIT {
   }
 
   /** Removes old WAL once the given standbys have replayed it, so that they can keep streaming. */
+  @Test
+  void standbyInvalidatesACopyThatNoInstanceAdvances() throws Exception {
+    reconcileSlots(oldPrimary);
+    assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
+    assertThat(applySizeLimit(candidate)).isTrue();
+    assertThat(applySizeLimit(candidate)).isFalse();
+    assertThat(applySizeLimit(oldPrimary)).isFalse();
+    awaitQueryResult(candidate, "show max_slot_wal_keep_size", "16MB");
+
+    recyclePrimaryWal(candidate);
+    recyclePrimaryWal(candidate);
+    execute(candidate, "checkpoint");
+
+    awaitQueryResult(
+        candidate, SLOT_COLUMN_SQL.formatted("wal_status", slotName(laggingStandby)), "lost");
+    execute(candidate, "select pg_promote()");
+    assertThat(applySizeLimit(candidate)).isTrue();
+    awaitQueryResult(candidate, "show max_slot_wal_keep_size", "-1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-1", "1GB"})
+  void keepsTheSizeLimitOfAUser(String value) throws Exception {
+    reconcileSlots(oldPrimary);
+    execute(
+        candidate,
+        "alter system set max_slot_wal_keep_size = '" + value + "'",
+        "select pg_reload_conf()");
+
+    assertThat(applySizeLimit(candidate)).isFalse();
+    assertThat(sql.run(node(candidate), SlotSizeLimit::resetIfManaged)).isFalse();
+    awaitQueryResult(candidate, "show max_slot_wal_keep_size", value);
+  }
+
+  @Test
+  void resetsOnlyWithTheGrantForTheSizeLimit() throws Exception {
+    reconcileSlots(oldPrimary);
+    assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
+    assertThat(applySizeLimit(candidate)).isTrue();
+    assertThat(applySizeLimit(laggingStandby)).isTrue();
+    assertThat(sql.run(node(candidate), SlotSizeLimit::resetIfManaged)).isTrue();
+    awaitQueryResult(candidate, "show max_slot_wal_keep_size", "-1");
+
+    execute(oldPrimary, "revoke all on parameter max_slot_wal_keep_size from failover_act");
+    recyclePrimaryWal(candidate, laggingStandby);
+
+    assertThat(applySizeLimit(candidate)).isFalse();
+    assertThat(sql.run(node(laggingStandby), SlotSizeLimit::resetIfManaged)).isFalse();
+  }
+
+  private boolean applySizeLimit(LabNode server) throws Exception {
+    Cluster limited = clusterOf(oldPrimary, 16 << 20);
+    Optional<Long> bytes =
+        slots
+            .readLimit(node(server))
+            .flatMap(it -> it.change(limited, node(server), Set.copyOf(slotNames.values())));
+    if (bytes.isPresent()) {
+      slots.writeLimit(node(server), bytes.get());
+    }
+    return bytes.isPresent();
+  }
+
   private void recyclePrimaryWal(LabNode... standbys) throws SQLException {
     for (int i = 0; i < 4; i++) {
       execute(oldPrimary, "select pg_logical_emit_message(true, 'test', 'a segment')");

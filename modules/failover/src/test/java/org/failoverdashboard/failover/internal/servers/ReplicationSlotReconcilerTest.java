@@ -11,10 +11,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.SlotSizeLimit;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.plan.NodeOperationException;
@@ -23,6 +25,7 @@ import org.failoverdashboard.core.supervise.PreflightChecks;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.domain.ReplicationSlot;
 import org.failoverdashboard.failover.domain.ServerSlotState;
+import org.failoverdashboard.failover.domain.SlotLimitState;
 import org.failoverdashboard.failover.domain.SlotTask;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.OneCluster;
@@ -64,6 +67,8 @@ class ReplicationSlotReconcilerTest
   private Kind diagnosisKind = Kind.HEALTHY;
   private boolean paused;
   private boolean monitorOnly;
+  private boolean unchecked;
+  private final Map<Node, SlotLimitState> limits = new HashMap<>();
   private boolean leading = true;
   private boolean taskAlreadyDone;
   private @Nullable WriteCheck writeCheck;
@@ -80,7 +85,9 @@ class ReplicationSlotReconcilerTest
           new PreflightChecks() {
             @Override
             public Readiness cached(ClusterId cluster) {
-              return new Readiness(Instant.EPOCH, 0, "alpha", monitorOnly, List.of());
+              return unchecked
+                  ? Readiness.UNCHECKED
+                  : new Readiness(Instant.EPOCH, 0, "alpha", monitorOnly, List.of());
             }
 
             @Override
@@ -205,12 +212,63 @@ class ReplicationSlotReconcilerTest
   }
 
   @Test
-  void skipsPausedCluster() throws SQLException {
+  void createsAndLimitsNothingInPausedCluster() throws SQLException {
     paused = true;
+    limits.put(beta, new SlotLimitState(true, Set.of("beta"), new SlotSizeLimit(0, false)));
+
+    reconciler.reconcile();
+
+    assertThat(executedTasks).isEmpty();
+    assertThat(upstreams.storedValues).isEmpty();
+  }
+
+  @Test
+  void skipsClusterOfUnknownOwnership() throws SQLException {
+    unchecked = true;
 
     reconciler.reconcile();
 
     assertThat(queriedNodes).isEmpty();
+  }
+
+  @Test
+  void limitsStandbyThatHoldsOnlyCopies() throws SQLException {
+    Set<String> copies = Set.of("beta", "failover_copy_" + "0".repeat(32));
+    limits.put(beta, new SlotLimitState(true, copies, new SlotSizeLimit(0, false)));
+
+    reconciler.reconcile();
+
+    assertThat(executedTasks).contains("Limit beta to " + Policy.FASTEST.slotLimitBytes());
+    assertThat(events).extracting(DomainEvent::type).contains("node.wal_retention_changed");
+  }
+
+  @Test
+  void removesLimitFromPromotedNodeAlsoDuringAPause() throws SQLException {
+    paused = true;
+    limits.put(alpha, new SlotLimitState(false, Set.of("beta"), new SlotSizeLimit(1 << 20, false)));
+
+    reconciler.reconcile();
+
+    assertThat(executedTasks).containsExactly("Limit alpha to 0");
+  }
+
+  @Test
+  void removesLimitFromStandbyWithSlotOfAUser() throws SQLException {
+    SlotSizeLimit limit = new SlotSizeLimit(Policy.FASTEST.slotLimitBytes(), false);
+    limits.put(beta, new SlotLimitState(true, Set.of("beta", "barman"), limit));
+
+    reconciler.reconcile();
+
+    assertThat(executedTasks).contains("Limit beta to 0");
+  }
+
+  @Test
+  void keepsLimitOfAUser() throws SQLException {
+    limits.put(beta, new SlotLimitState(true, Set.of("beta"), new SlotSizeLimit(0, true)));
+
+    reconciler.reconcile();
+
+    assertThat(executedTasks).noneMatch(task -> task.startsWith("Limit"));
   }
 
   @Test
@@ -358,6 +416,16 @@ class ReplicationSlotReconcilerTest
         new Lsn(100),
         new Lsn(100),
         slots.getOrDefault(node, List.of()));
+  }
+
+  @Override
+  public Optional<SlotLimitState> readLimit(Node node) {
+    return Optional.ofNullable(limits.get(node));
+  }
+
+  @Override
+  public void writeLimit(Node node, long bytes) {
+    executedTasks.add("Limit " + node.name() + " to " + bytes);
   }
 
   @Override

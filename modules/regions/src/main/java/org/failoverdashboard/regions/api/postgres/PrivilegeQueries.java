@@ -130,6 +130,7 @@ public final class PrivilegeQueries {
           settingPrivilege("synchronous_standby_names", "to switch over without data loss"),
           settingPrivilege("default_transaction_read_only", "to make a former primary read-only"),
           settingPrivilege("wal_keep_size", "to retain the WAL that a rejoin needs"),
+          settingPrivilege("max_slot_wal_keep_size", "to limit slot copies while no instance runs"),
           settingPrivilege("synchronous_commit", "to block commits on a fenced primary"),
           settingPrivilege(
               "wal_receiver_timeout",

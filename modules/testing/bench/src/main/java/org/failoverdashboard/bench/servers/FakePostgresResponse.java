@@ -109,7 +109,7 @@ record FakePostgresResponse(
           List.of(nullColumn(TEXT), nullColumn(BOOL), nullColumn(TEXT), nullColumn(INT4)));
 
   /** {@code PrivilegeQueries}: the user, whether ALTER SYSTEM is allowed, and so many rights. */
-  private static final int PRIVILEGE_COUNT = 16;
+  private static final int PRIVILEGE_COUNT = 18;
 
   private static final FakePostgresResponse ALL_PRIVILEGES =
       new FakePostgresResponse(
@@ -143,6 +143,7 @@ record FakePostgresResponse(
           new Known("select 'BROKEN_FILE'", NO_FINDINGS),
           new Known("as dependent_kind", NO_FINDINGS),
           new Known("as entry_type", NO_FINDINGS),
+          new Known("as limited_slots", NO_FINDINGS),
           new Known("select 'STREAMS_TO_NOBODY'", NO_FINDINGS),
           new Known("select quote_ident(current_user)", ALL_PRIVILEGES),
           new Known("pg_stat_get_wal_senders()", PROBE_RESPONSE),
