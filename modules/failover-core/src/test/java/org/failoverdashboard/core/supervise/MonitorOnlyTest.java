@@ -126,12 +126,14 @@ class MonitorOnlyTest implements PreflightChecks {
 
   @Test
   void repointsOnlyOnceOwnershipIsKnown() throws InterruptedException {
-    fixture.testCluster = TestCluster.healthy()
-        .withPrimary("beta")
-        .writes("beta", 2000, 2)
-        .withHistory("beta", 2, "1\t0/3E8\t")
-        .refuses("alpha")
-        .withHistory("gamma", 1, "").receivesNothing("gamma", 900);
+    fixture.testCluster =
+        TestCluster.healthy()
+            .withPrimary("beta")
+            .writes("beta", 2000, 2)
+            .withHistory("beta", 2, "1\t0/3E8\t")
+            .refuses("alpha")
+            .withHistory("gamma", 1, "")
+            .receivesNothing("gamma", 900);
     fixture.servers.upstreams.put("gamma", "host=elsewhere");
     recentReadiness = Readiness.UNCHECKED;
     ClusterSupervisor supervisor = supervisor();

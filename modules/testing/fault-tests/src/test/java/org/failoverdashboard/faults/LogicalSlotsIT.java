@@ -144,6 +144,27 @@ class LogicalSlotsIT {
   }
 
   @Test
+  void copiesAdvanceDuringAPause() throws Exception {
+    try (FaultLab lab = plan(CREATE_CDC_SLOT_SQL).start(directory)) {
+      awaitSlotCount(lab, lab.standbys(), 1);
+      lab.setClusterPaused(true);
+      lab.awaitWrite();
+
+      String position =
+          sqlClient(lab, lab.primary())
+              .text(
+                  "select end_lsn from pg_replication_slot_advance('cdc', pg_current_wal_flush_lsn())");
+
+      await(
+          lab,
+          "the copy advances",
+          () ->
+              !slots(lab, lab.standbys().getFirst(), "confirmed_flush_lsn = '" + position + "'")
+                  .isEmpty());
+    }
+  }
+
+  @Test
   void rollbackKeepsOriginalSlotAndDropsActivatedCopy() throws Exception {
     try (FaultLab lab =
             plan(CREATE_CDC_SLOT_SQL)

@@ -403,7 +403,7 @@ final class JdbcReplicationSlotsIT {
     assertThat(applySizeLimit(candidate)).isTrue();
     assertThat(applySizeLimit(candidate)).isFalse();
     assertThat(applySizeLimit(oldPrimary)).isFalse();
-    awaitQueryResult(candidate, "show max_slot_wal_keep_size", "16MB");
+    awaitQueryResult(candidate, "show max_slot_wal_keep_size", "1MB");
 
     recyclePrimaryWal(candidate);
     recyclePrimaryWal(candidate);
@@ -447,7 +447,7 @@ final class JdbcReplicationSlotsIT {
   }
 
   private boolean applySizeLimit(LabNode server) throws Exception {
-    Cluster limited = clusterOf(oldPrimary, 16 << 20);
+    Cluster limited = clusterOf(oldPrimary, 1 << 20);
     Optional<Long> bytes =
         slots
             .readLimit(node(server))

@@ -22,6 +22,7 @@ import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.monitoring.domain.ClusterMonitor.MonitoringListener;
 import org.failoverdashboard.monitoring.internal.MonitoringAssembly;
+import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,14 @@ class FakePostgresTest {
       try (Connection connection = connect(node)) {
         assertThat(show(connection, "cluster_name")).isEqualTo(node < 2 ? "server-0" : "server-1");
       }
+    }
+  }
+
+  /** Otherwise every readiness inspection fails, and no fake cluster is failed over. */
+  @Test
+  void grantsEveryPrivilege() throws SQLException {
+    try (Connection connection = connect(0)) {
+      assertThat(PrivilegeQueries.query(connection)).isNotEmpty().allMatch(it -> it.given());
     }
   }
 
