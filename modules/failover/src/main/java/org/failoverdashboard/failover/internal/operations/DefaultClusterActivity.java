@@ -131,7 +131,7 @@ public record DefaultClusterActivity(
 
   @Override
   public boolean isOurs(ClusterId cluster) {
-    return !readiness.cached(cluster).watchedOnly();
+    return readiness.cached(cluster).isOurs();
   }
 
   @Override

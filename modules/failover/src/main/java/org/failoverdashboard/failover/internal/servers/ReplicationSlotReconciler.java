@@ -53,6 +53,9 @@ public final class ReplicationSlotReconciler {
     Map<ClusterId, Set<String>> readOrphans() throws SQLException;
 
     void forgetOrphan(ClusterId cluster, String slot) throws SQLException;
+
+    /** Whether the stored cluster still has these nodes. */
+    boolean isCurrent(Cluster cluster) throws SQLException;
   }
 
   /** A slot for which a warning was emitted. */
@@ -196,6 +199,10 @@ public final class ReplicationSlotReconciler {
     Map<NodeId, String> allSlotNames =
         saveChangedValues(servers, ServerSlotState::ownSlot, storedValues, slotNameStore);
     List<SlotTask> tasks = SlotRules.tasks(cluster, List.copyOf(servers), allSlotNames);
+    // Another instance may just have deleted a node and dropped its copies.
+    if (tasks.stream().anyMatch(SlotTask.Create.class::isInstance) && !slotNameStore.isCurrent(cluster)) {
+      return;
+    }
     forgetResolvedWarnings(servers, tasks);
     executeTasks(observed, tasks);
     Set<String> formerNames = orphanNames.getOrDefault(cluster.id(), Set.of());

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -68,7 +69,12 @@ public final class SlotNameStore implements ReplicationSlotReconciler.SlotNames 
   }
 
   @Override
-  public void forgetOrphan(ClusterId cluster, String slot) throws SQLException {
+  public boolean isCurrent(Cluster cluster) throws SQLException {
+    String sql = "select from cluster where id = ? and topology_version <= ?";
+    return !Sql.list(database, sql, _ -> true, cluster.id().value(), cluster.version()).isEmpty();
+  }
+
+  @Override public void forgetOrphan(ClusterId cluster, String slot) throws SQLException {
     Sql.update(
         database,
         "delete from cluster_slot where cluster_id = ? and slot_name = ?",

@@ -66,6 +66,7 @@ class ReplicationSlotReconcilerTest
   private final List<String> downNodes = new ArrayList<>();
   private Kind diagnosisKind = Kind.HEALTHY;
   private boolean paused;
+  private boolean editedElsewhere;
   private boolean monitorOnly;
   private boolean unchecked;
   private final Map<Node, SlotLimitState> limits = new HashMap<>();
@@ -99,7 +100,15 @@ class ReplicationSlotReconcilerTest
           new EventEmitter(events::add, () -> new UUID(0, 7), new SystemTime()));
 
   @Test
-  void createsAndReportsMissingSlot() throws SQLException {
+  void createsNoSlotAfterAnotherInstanceChangedTheNodes() throws SQLException {
+    editedElsewhere = true;
+
+    reconciler.reconcile();
+
+    assertThat(executedTasks).isEmpty();
+  }
+
+  @Test void createsAndReportsMissingSlot() throws SQLException {
     reconciler.reconcile();
 
     assertThat(executedTasks).containsExactly("Create beta on alpha");
@@ -156,7 +165,11 @@ class ReplicationSlotReconcilerTest
   }
 
   @Override
-  public void forgetOrphan(ClusterId cluster, String slot) {
+  public boolean isCurrent(Cluster cluster) {
+    return !editedElsewhere;
+  }
+
+  @Override public void forgetOrphan(ClusterId cluster, String slot) {
     orphans.remove(slot);
   }
 
