@@ -37,7 +37,6 @@ class PolicyCommandTest extends ClientFixture {
   @CsvSource({
     "0, cool_down=60s -y, No changes",
     "0, cool_down=5s --dry-run, Nothing was changed",
-    
     "2, cool_down=5s, --yes",
     "2, cool_down=30 -y, needs a unit",
     "2, cool_down=1GB -y, such as 30 s",
@@ -50,14 +49,19 @@ class PolicyCommandTest extends ClientFixture {
   void policyIsNotUpdatedWithoutValidConfirmedChange(int code, String arguments, String message) {
     run(code, "policy set b " + arguments);
     assertThat(out + err).contains(message);
-    assertThat(requests).map(Request::line).isSubsetOf("GET /clusters/b/policy", "PUT /clusters/b/policy?dry_run=true");
+    assertThat(requests)
+        .map(Request::line)
+        .isSubsetOf("GET /clusters/b/policy", "PUT /clusters/b/policy?dry_run=true");
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
-    "0 | 200 {'effects':[{'cluster':'b','kind':'durability','text':'Commits wait.'}]} | b (durability): Commits wait.",
-    "1 | 400 {'detail':'cool_down_ms is too long'} | cool_down_ms is too long"
-  })
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "0 | 200 {'effects':[{'cluster':'b','kind':'durability','text':'Commits wait.'}]} | b (durability): Commits wait.",
+        "1 | 400 {'detail':'cool_down_ms is too long'} | cool_down_ms is too long"
+      })
   void dryRunShowsTheServersPlanOrRefusal(int code, String plan, String message) {
     String policy = "200 {'cool_down_ms':60000}";
     respond("/clusters/b/policy", policy, policy, plan);

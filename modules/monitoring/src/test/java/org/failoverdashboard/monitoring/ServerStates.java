@@ -103,8 +103,13 @@ public final class ServerStates {
     return copyWith(state, null, state.senders(), null, null, state.startedAt().plusSeconds(1));
   }
 
-  private static ServerState copyWith(ServerState state, @Nullable String receiverName, List<Sender> senders,
-      @Nullable ReplayProgress replayProgress, @Nullable List<String> exemptions, Instant startedAt) {
+  private static ServerState copyWith(
+      ServerState state,
+      @Nullable String receiverName,
+      List<Sender> senders,
+      @Nullable ReplayProgress replayProgress,
+      @Nullable List<String> exemptions,
+      Instant startedAt) {
     return new ServerState(
         state.inRecovery(),
         state.timeline(),
@@ -119,7 +124,8 @@ public final class ServerStates {
         state.hasUpstream(),
         state.systemIdentifier(),
         state.versionNumber(),
-        state.serverClock(), startedAt,
+        state.serverClock(),
+        startedAt,
         state.roundTrip(),
         receiverName,
         replayProgress,

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.web.system.AdminRestClient;
+import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -169,6 +170,34 @@ final class InventoryPagesIT extends BrowserTestBase {
     assertThat(page.getByRole(AriaRole.ROWHEADER).getByText("promote")).isVisible();
     assertThat(page.url()).endsWith("/nodes/orders-us-east-1");
     assertThat(dashboardBrowser.violations()).isEmpty();
+  }
+
+  @Test
+  void previewsStateTheEffectsAndChangeNothing() {
+    String standby = RunningSystem.standbyOf(system.catalog()).name();
+    dashboardBrowser.signIn("/inventory/clusters/catalog/nodes/" + standby);
+    dashboardBrowser.field("promotion").selectOption("never");
+
+    dashboardBrowser.press("preview");
+    assertThat(dashboardBrowser.field("all")).containsText(standby + " will no longer be promoted");
+    assertThat(dashboardBrowser.field("promotion")).hasValue("never");
+    dashboardBrowser.checkPageAtAllWidths("node-preview");
+
+    dashboardBrowser.open("/inventory/clusters/catalog");
+    dashboardBrowser.fill("confirm", "catalog");
+    dashboardBrowser.press("preview-delete");
+    assertThat(dashboardBrowser.field("all")).containsText("Monitoring and failover end");
+    dashboardBrowser.checkPageAtAllWidths("cluster-deletion-preview");
+
+    dashboardBrowser.open("/inventory/clusters/catalog/nodes/" + standby);
+    assertThat(dashboardBrowser.field("promotion")).hasValue("allowed");
+  }
+
+  @Test
+  void newClusterIsCheckedByDefault() {
+    dashboardBrowser.signIn("/inventory/clusters/new");
+
+    assertThat(dashboardBrowser.field("check")).isChecked();
   }
 
   @Test

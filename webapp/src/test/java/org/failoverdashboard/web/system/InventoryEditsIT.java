@@ -282,6 +282,75 @@ final class InventoryEditsIT extends UnchangedInventory {
   }
 
   @Test
+  void serverOfAnotherClusterIsAddedOnlyForARebuild() throws Exception {
+    try (LabCluster other =
+        LabCluster.start(
+            LabSpec.asynchronous("other", system.directory("other"), "eu-central-1")
+                .withoutProxies(),
+            system.time())) {
+      String stranger =
+          node("d", other.nodes().getFirst())
+              .replace(cluster.observer().password(), other.observer().password());
+
+      refuse(
+          new Request("POST", CLUSTER + "/nodes", stranger),
+          "add the node with check=false if you will rebuild it");
+      accept(new Request("POST", CLUSTER + "/nodes?check=false", stranger));
+      accept(delete("d"));
+      assertCommits(other.nodes().getFirst());
+    }
+  }
+
+  @Test
+  void promotedServerIsNotAddedAsAStandby() throws Exception {
+    accept(delete("c"));
+    query(local, "select pg_promote()");
+
+    refuse(
+        new Request("POST", CLUSTER + "/nodes", node("c", local)),
+        "stop it and add it with check=false");
+    local.server().killHost();
+    accept(new Request("POST", CLUSTER + "/nodes?check=false", node("c", local)));
+  }
+
+  @Test
+  void passwordIsChangedOnTheServerFirst() throws Exception {
+    Request newPassword =
+        new Request(
+            "PUT",
+            CLUSTER + "/nodes/a",
+            node("a", primary).replace(cluster.observer().password(), "rotated"));
+
+    refuse(newPassword, "change the server first");
+    SqlClient.on(primary)
+        .execute("alter role " + cluster.observer().user() + " password 'rotated'");
+    accept(newPassword);
+  }
+
+  @Test
+  void standbyStaysWhileThePrimaryIsDown() throws Exception {
+    accept(new Request("PUT", CLUSTER + "/policy", "{\"automatic_failover\": false}"));
+    primary.server().killHost();
+
+    assertThat(send(delete("c")).text()).contains("First restore the primary, or fail over");
+    primary.server().start();
+    accept(delete("c"));
+  }
+
+  @Test
+  void lostLastStandbyLeavesOnceCommitsMayContinue() throws Exception {
+    accept(delete("c"));
+    remote.server().killHost();
+    system.awaitCondition(
+        "b to disconnect",
+        () -> query(primary, "select count(*) from pg_stat_replication").equals("0"));
+
+    assertThat(send(delete("b")).text()).contains("set on_no_standby to continue");
+    accept(policy("on_no_standby", "continue"));
+    accept(delete("b"));
+  }
+
+  @Test
   void editWaitsForARunningSwitchover() throws Exception {
     set(remote, "restore_command = 'test ! -e promote || sleep 1; false'");
     String id =
@@ -297,7 +366,11 @@ final class InventoryEditsIT extends UnchangedInventory {
                         .at("/operation/id")
                         .textValue()));
 
-    for (Request edit : List.of(delete("b"), new Request("DELETE", CLUSTER, ""))) {
+    for (Request edit :
+        List.of(
+            delete("b"),
+            new Request("DELETE", CLUSTER, ""),
+            new Request("DELETE", SYNCHRONOUS, ""))) {
       Answer answer = send(edit);
       assertThat(answer.status()).as(answer.text()).isEqualTo(409);
       assertThat(answer.text())

@@ -31,7 +31,7 @@ class ManagedQuorumRulesTest {
   @Test
   void listThatConfirmsCommitsIsNotReplacedByOneThatCannot() {
     String current = ManagedStandbyNames.of(List.of("beta"));
-String streaming = ManagedStandbyNames.of(List.of("beta", "gamma"));
+    String streaming = ManagedStandbyNames.of(List.of("beta", "gamma"));
     cluster.standbyNames(current);
     cluster.sendsWithLag("alpha", 1200, "beta", 1200);
     ServerState primary =

@@ -69,7 +69,9 @@ class PrimaryConfirmationTest {
 
   @Test
   void secondWritableNodeBlocksRoutingDespiteQuorum() {
-    scenario.responds("b", STANDBY).responds("c", ServerStates.otherServer(ServerStates.primary("0/2000")));
+    scenario
+        .responds("b", STANDBY)
+        .responds("c", ServerStates.otherServer(ServerStates.primary("0/2000")));
     assertThat(isRouted(true)).isFalse();
   }
 

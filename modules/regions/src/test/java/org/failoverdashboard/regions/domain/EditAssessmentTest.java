@@ -114,6 +114,18 @@ class EditAssessmentTest {
   }
 
   @Test
+  void standbyThatIsDownDoesNotPreventNewCredentials() {
+    scenario.servers.remove("c");
+    String login = "database: 'other'";
+
+    assertThat(
+            scenario.effects(
+                replaceNodes(
+                    node("a", "eu", login), node("b", "us", login), node("c", "eu", login))))
+        .contains("c cannot be monitored yet");
+  }
+
+  @Test
   void acceptsAnInventoryWhoseServersDoNotRespondYet() {
     scenario.servers.clear();
 

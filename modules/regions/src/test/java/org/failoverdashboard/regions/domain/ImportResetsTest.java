@@ -34,7 +34,8 @@ class ImportResetsTest {
     assertThat(importCluster(nodeJson("host: 'db2'"))).isEmpty();
     assertThat(importCluster("paused: null, " + nodeJson("host: 'db2', maintenance: null")))
         .isEmpty();
-    assertThat(importCluster("paused: false, " + nodeJson("host: 'db2', maintenance: false"))).isEmpty();
+    assertThat(importCluster("paused: false, " + nodeJson("host: 'db2', maintenance: false")))
+        .isEmpty();
   }
 
   @Test

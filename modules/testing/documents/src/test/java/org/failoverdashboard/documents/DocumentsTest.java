@@ -98,7 +98,9 @@ class DocumentsTest {
   static List<Path> pages() throws IOException {
     try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
       return Stream.concat(
-              Stream.of("README.md", "SECURITY.md", "CONTRIBUTING.md").map(ROOT::resolve), docs)
+              Stream.of("README.md", "CHANGELOG.md", "SECURITY.md", "CONTRIBUTING.md")
+                  .map(ROOT::resolve),
+              docs)
           .filter(page -> page.toString().endsWith(".md"))
           .toList();
     }

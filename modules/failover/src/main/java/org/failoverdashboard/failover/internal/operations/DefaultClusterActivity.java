@@ -107,7 +107,9 @@ public record DefaultClusterActivity(
    * that keeps failing on a lost host does not.
    */
   private List<RunningOperation> rejoins(ClusterObservations observed) {
-    if (observed.cluster().paused() || !isOurs(observed.cluster().id())) {
+    if (observed.cluster().paused()
+        || !isOurs(observed.cluster().id())
+        || observed.primary().filter(NodeObservations::acceptsWrites).isEmpty()) {
       return List.of();
     }
     return observed.others().stream()

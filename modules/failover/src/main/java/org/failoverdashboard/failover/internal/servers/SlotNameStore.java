@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import org.failoverdashboard.regions.api.inventory.Cluster;
 import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -11,6 +10,7 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
@@ -74,7 +74,8 @@ public final class SlotNameStore implements ReplicationSlotReconciler.SlotNames 
     return !Sql.list(database, sql, _ -> true, cluster.id().value(), cluster.version()).isEmpty();
   }
 
-  @Override public void forgetOrphan(ClusterId cluster, String slot) throws SQLException {
+  @Override
+  public void forgetOrphan(ClusterId cluster, String slot) throws SQLException {
     Sql.update(
         database,
         "delete from cluster_slot where cluster_id = ? and slot_name = ?",

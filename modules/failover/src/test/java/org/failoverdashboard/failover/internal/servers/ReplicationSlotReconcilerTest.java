@@ -108,7 +108,8 @@ class ReplicationSlotReconcilerTest
     assertThat(executedTasks).isEmpty();
   }
 
-  @Test void createsAndReportsMissingSlot() throws SQLException {
+  @Test
+  void createsAndReportsMissingSlot() throws SQLException {
     reconciler.reconcile();
 
     assertThat(executedTasks).containsExactly("Create beta on alpha");
@@ -169,7 +170,8 @@ class ReplicationSlotReconcilerTest
     return !editedElsewhere;
   }
 
-  @Override public void forgetOrphan(ClusterId cluster, String slot) {
+  @Override
+  public void forgetOrphan(ClusterId cluster, String slot) {
     orphans.remove(slot);
   }
 

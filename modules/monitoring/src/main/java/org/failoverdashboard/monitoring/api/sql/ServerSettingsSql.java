@@ -25,7 +25,6 @@ public final class ServerSettingsSql {
   /** The placeholder for an unreadable {@code synchronous_commit}. */
   public static final String UNREADABLE_VALUE = "unread";
 
-
   /** Whether the server is fenced. Needs no privileges. */
   public static final String IS_FENCED_SQL =
       "(current_setting('synchronous_standby_names') like '"

@@ -131,12 +131,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
         cluster.promotableExcept(primary).stream().map(Node::name).toList(),
         plan.streaming());
     awaitStandbys(primary, desiredCluster.eligibleStandbys(primary), 1);
-    // A running operation must refuse the new policy before any list is written.
-    editor.edit(
-        new InventoryEdit.ReplacePolicy(
-            name, InventoryEdit.ANY_VERSION, PolicyForm.of(desiredCluster.policy())),
-        new InventoryEditor.Options(true, ServerCheck.NONE),
-        actor);
+    requireAccepted(name, desiredCluster.policy(), actor);
     for (Node node : cluster.nodes()) {
       if (!node.equals(primary)) {
         enableOnNode(node, plan, desiredCluster);
@@ -271,6 +266,8 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   @Override
   public List<String> revert(String name, Actor actor) {
     Cluster cluster = requireCluster(name);
+    requireAccepted(
+        name, cluster.policy().with(PolicyField.SYNCHRONOUS_GOAL, SynchronousGoal.NONE), actor);
     // The standbys must keep the setting for as long as the primary has it.
     List<Node> nodesPrimaryFirst =
         cluster.nodes().stream()
@@ -386,6 +383,14 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   private static String keptSettingMessage(String node, String setting, String value) {
     return "%s keeps %s = '%s', which was set outside Failover Dashboard."
         .formatted(node, setting, value);
+  }
+
+  /** Lets a running operation refuse the new policy before any list is written. */
+  private void requireAccepted(String name, Policy policy, Actor actor) {
+    editor.edit(
+        new InventoryEdit.ReplacePolicy(name, InventoryEdit.ANY_VERSION, PolicyForm.of(policy)),
+        new InventoryEditor.Options(true, ServerCheck.NONE),
+        actor);
   }
 
   /** Reloads the policy, which may have changed while the standbys reconnected. */

@@ -86,9 +86,10 @@ public class ServerSurveyor {
                 .map(Cluster::name)
                 .collect(Collectors.toSet()));
     List<Runnable> queries = new ArrayList<>();
-Map<NodeName, DeclaredNode> stored = new HashMap<>();
- for (ClusterChange change : changes) { for (DeclaredNode node : change.nodesBefore()) {
-stored.put(new NodeName(change.name(), node.name()), node);
+    Map<NodeName, DeclaredNode> stored = new HashMap<>();
+    for (ClusterChange change : changes) {
+      for (DeclaredNode node : change.nodesBefore()) {
+        stored.put(new NodeName(change.name(), node.name()), node);
         queries.add(() -> queryStored(change, node, survey));
       }
     }
@@ -155,14 +156,15 @@ stored.put(new NodeName(change.name(), node.name()), node);
     }
   }
 
-  private void querySubmitted(NodeName name, DeclaredNode node, DeclaredNode old, ServerSurvey survey) {
+  private void querySubmitted(
+      NodeName name, DeclaredNode node, DeclaredNode old, ServerSurvey survey) {
     try {
       String password =
-        switch (node.secret()) {
-          case PasswordSource.Plain(String plaintext) -> plaintext;
-          case PasswordSource.Reference(String reference) -> passwords.resolve(reference);
-          case PasswordSource.Stored() -> storedCredentials(name, old).password();
-        };
+          switch (node.secret()) {
+            case PasswordSource.Plain(String plaintext) -> plaintext;
+            case PasswordSource.Reference(String reference) -> passwords.resolve(reference);
+            case PasswordSource.Stored() -> storedCredentials(name, old).password();
+          };
       logIn(name, node, new Credentials(node.user(), password, node.database()), survey);
     } catch (MissingSecretException missing) {
       survey
@@ -171,7 +173,8 @@ stored.put(new NodeName(change.name(), node.name()), node);
     }
   }
 
-  private void logIn(NodeName name, DeclaredNode node, Credentials credentials, ServerSurvey survey) {
+  private void logIn(
+      NodeName name, DeclaredNode node, Credentials credentials, ServerSurvey survey) {
     try (Connection server = connector.open(node.address(), credentials, inventory.tls())) {
       Optional<Violation> unsupported = ServerSupport.checkSupported(node.address(), server);
       if (unsupported.isPresent()) {
@@ -189,7 +192,10 @@ stored.put(new NodeName(change.name(), node.name()), node);
   /** Compares the address, because a concurrent edit may have stored the password for another. */
   private Credentials storedCredentials(NodeName name, DeclaredNode node) {
     return inventory.credentials(
-        inventory.cluster(name.cluster()).flatMap(it -> it.node(name.node())).filter(it -> it.address().equals(node.address()))
+        inventory
+            .cluster(name.cluster())
+            .flatMap(it -> it.node(name.node()))
+            .filter(it -> it.address().equals(node.address()))
             .orElseThrow(() -> new MissingSecretException("no password is stored for this node"))
             .id());
   }
