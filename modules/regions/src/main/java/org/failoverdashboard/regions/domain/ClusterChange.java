@@ -95,13 +95,20 @@ public record ClusterChange(
     return after == null || changes(DeclaredCluster::isManagedElsewhere);
   }
 
+  /** Whether the goal changes, or commits begin to block. Letting them continue is always safe. */
+  boolean changesCommitRule() {
+    return changes(it -> it.policy().synchronousGoal())
+        || (changes(it -> it.policy().continuesWithoutStandby())
+            && Objects.requireNonNull(before).policy().continuesWithoutStandby());
+  }
+
   /** Whether a failover or switchover must not start from the cluster as it was before. */
   public boolean changesTopology() {
     return before != null
         && (changesManager()
             || !alteredNodes().isEmpty()
             || !addedNodes().isEmpty()
-            || changes(it -> it.policy().synchronousGoal())
+            || changesCommitRule()
             || changes(it -> it.clients().routing().poolers()));
   }
 
@@ -112,7 +119,6 @@ public record ClusterChange(
         || !alteredNodes().isEmpty()
         || !addedNodes().isEmpty()
         || !nodesWhere((old, now) -> !old.hasSameConnection(now)).isEmpty()
-        || changes(it -> it.policy().synchronousGoal())
-        || (before.policy().continuesWithoutStandby() && !after.policy().continuesWithoutStandby());
+        || changesCommitRule();
   }
 }

@@ -143,12 +143,9 @@ final class DurabilityRules {
 
   /** A new node may still await its data. The writer keeps the present list until it streams. */
   private Optional<String> commitsStop() {
-    boolean sameRules =
-        before.policy().synchronousGoal() == after.policy().synchronousGoal()
-            && before.policy().onNoStandby() == after.policy().onNoStandby();
     if (server == null
         || after.policy().continuesWithoutStandby()
-        || (sameRules && change.alteredNodes().isEmpty())
+        || (!change.changesCommitRule() && change.alteredNodes().isEmpty())
         || !SynchronousListRule.stopsCommits(
             ManagedStandbyNames.standbys(server.standbyNames()),
             eligibleAfter,

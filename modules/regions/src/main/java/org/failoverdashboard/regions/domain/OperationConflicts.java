@@ -36,6 +36,7 @@ public final class OperationConflicts {
       case JOB ->
           change.changesManager()
               || !change.alteredNodes().isEmpty()
+              || change.changesCommitRule()
               || !Collections.disjoint(operation.nodes(), endedMaintenance(change));
       case REJOIN ->
           change.changesManager()

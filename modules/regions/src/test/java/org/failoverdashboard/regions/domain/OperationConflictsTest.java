@@ -53,12 +53,13 @@ class OperationConflictsTest {
         restart,
         DELETE_CLUSTER,
         delete("c"),
+        policy("synchronous_goal: 'none'"),
         new InventoryEdit.Maintenance("orders", "b", false, "test"));
     assertAccepted(
         restart,
         add("d", "eu", ""),
         new InventoryEdit.Maintenance("orders", "c", false, "test"),
-        policy("synchronous_goal: 'node'"));
+        policy("on_no_standby: 'continue'"));
   }
 
   @Test

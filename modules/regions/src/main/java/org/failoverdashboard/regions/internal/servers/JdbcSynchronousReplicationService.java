@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.AlterSystem;
@@ -404,6 +406,17 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   }
 
   private <T> T runOnNode(Node node, ServerConnector.Work<T> work) {
-    return connector.runOn(node, inventory, work);
+    try {
+      return connector.runOn(node, inventory, work);
+    } catch (InvalidInputException failure) {
+      Violation violation = failure.violations().getFirst();
+      if (!violation.field().matches("host|port")) {
+        throw failure;
+      }
+      throw new InvalidInputException(
+          violation.field(),
+          "%s. Every node must respond: start %s or delete it, then repeat the request"
+              .formatted(violation.reason(), node.name()));
+    }
   }
 }
