@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.RequestScoped;
+import jakarta.faces.application.FacesMessage;
 import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
@@ -38,14 +39,12 @@ public class InventoryClusterPage {
   private List<NodeForm> nodes = List.of();
   private boolean paused;
   private boolean synchronousManaged;
+  private boolean responseRequired = true;
 
   @PostConstruct
   void init() {
     clusterName = InventoryPage.requestAttribute("subject");
     inventory.cluster(clusterName).ifPresent(this::showCluster);
-    if (clusterName.isEmpty() && !FacesContext.getCurrentInstance().isPostback()) {
-      form.getValues().put("check", true);
-    }
   }
 
   private void showCluster(VersionedForm<ClusterForm> versionedForm) {
@@ -112,6 +111,14 @@ public class InventoryClusterPage {
             .toList());
   }
 
+  public boolean isResponseRequired() {
+    return responseRequired;
+  }
+
+  public void setResponseRequired(boolean required) {
+    responseRequired = required;
+  }
+
   public List<NodeForm> getNodes() {
     return nodes;
   }
@@ -163,7 +170,7 @@ public class InventoryClusterPage {
       List<String> changes = synchronousReplication.withdraw(clusterName).changes();
       String message =
           changes.isEmpty() ? "There were no settings to restore." : String.join(" ", changes);
-      form.addNotice(message);
+      FacesContext.getCurrentInstance().addMessage(null, new FacesMessage(message));
       inventory
           .cluster(clusterName)
           .ifPresent(restored -> {
@@ -207,7 +214,7 @@ public class InventoryClusterPage {
                     null,
                     readTags(),
                     List.of(form.read(NodeForm.class, InventoryNodePage.FIELDS)))),
-        form.serverCheck(),
+        InventoryPage.serverCheck(responseRequired),
         requestedName == null ? "/inventory" : "/inventory/clusters/" + requestedName);
   }
 

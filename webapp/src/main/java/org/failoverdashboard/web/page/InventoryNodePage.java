@@ -83,7 +83,7 @@ public class InventoryNodePage {
             node.isEmpty()
                 ? new InventoryEdit.CreateNode(cluster, readForm())
                 : new InventoryEdit.ReplaceNode(cluster, node, form.version(), readForm()),
-        form.serverCheck(),
+        InventoryPage.serverCheck(Boolean.TRUE.equals(form.getValues().get("check"))),
         clusterPagePath());
     form.askForSecretAgain("password");
   }

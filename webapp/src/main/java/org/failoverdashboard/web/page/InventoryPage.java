@@ -6,6 +6,7 @@ import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.EditPlan;
@@ -17,6 +18,7 @@ import org.failoverdashboard.regions.api.edits.ServerCheck;
 import org.failoverdashboard.regions.api.edits.VersionedForm;
 import org.failoverdashboard.web.inventory.InventoryRequestHandler;
 import org.failoverdashboard.web.page.PageResolver.ResolvedPage;
+import org.jspecify.annotations.Nullable;
 
 /** Backing bean that lists the inventory and applies edits as the signed-in user. */
 @Named
@@ -27,6 +29,8 @@ public class InventoryPage {
   @Inject private InventoryEditor editor;
   @Inject private InventoryRequestHandler requestHandler;
   @Inject private SubmittedForm form;
+  private @Nullable EditPlan plan;
+  private boolean deletionPlanned;
 
   public List<RegionForm> getRegions() {
     return requestHandler.visibleRegions();
@@ -59,7 +63,7 @@ public class InventoryPage {
    */
   void save(Supplier<InventoryEdit> edit, ServerCheck check, String next) {
     if (isPressed("preview")) {
-      form.tryEdit(() -> showPlan(requestHandler.apply(edit.get(), new Options(true, check))));
+      plan = dryRun(edit, check);
     } else {
       form.submit(() -> requestHandler.apply(edit.get(), new Options(false, check)), next);
     }
@@ -71,19 +75,40 @@ public class InventoryPage {
     if (!preview && !form.confirmsDeletion(name)) {
       return;
     }
-    boolean planned =
-        (!preview && form.text(PLAN_SHOWN) != null)
-            || form.tryEdit(() -> {
-              EditPlan plan = requestHandler.apply(edit.get(), new Options(true, ServerCheck.NONE));
-              if (preview || !plan.leftovers().isEmpty()) {
-                showPlan(plan);
-                form.addNotice("To go on, type the name under Delete and press its button.");
-                form.getValues().put(PLAN_SHOWN, true);
-              }
-            });
-    if (planned && FacesContext.getCurrentInstance().getMessageList().isEmpty()) {
-      save(edit, next);
+    if (preview || form.text(PLAN_SHOWN) == null) {
+      EditPlan planned = dryRun(edit, ServerCheck.NONE);
+      if (planned == null) {
+        return;
+      }
+      if (preview || !planned.leftovers().isEmpty()) {
+        plan = planned;
+        deletionPlanned = true;
+        form.getValues().put(PLAN_SHOWN, true);
+        return;
+      }
     }
+    save(edit, next);
+  }
+
+  /** Returns null, and shows the errors, if the edit would be refused. */
+  private @Nullable EditPlan dryRun(Supplier<InventoryEdit> edit, ServerCheck check) {
+    AtomicReference<@Nullable EditPlan> planned = new AtomicReference<>();
+    form.tryEdit(() -> planned.set(requestHandler.apply(edit.get(), new Options(true, check))));
+    return planned.get();
+  }
+
+  /** Returns the plan to show; null unless this request was a preview. */
+  public @Nullable EditPlan getPlan() {
+    return plan;
+  }
+
+  public boolean isDeletionPlanned() {
+    return deletionPlanned;
+  }
+
+  /** Converts the checkbox "Save only if the server responds". */
+  static ServerCheck serverCheck(boolean required) {
+    return required ? ServerCheck.REQUIRED : ServerCheck.IF_RESPONDING;
   }
 
   private static boolean isPressed(String button) {
@@ -91,14 +116,6 @@ public class InventoryPage {
         .getExternalContext()
         .getRequestParameterMap()
         .containsKey("form:" + button);
-  }
-
-  private void showPlan(EditPlan plan) {
-    form.addNotice(
-        plan.effects().isEmpty()
-            ? "Nothing was changed yet. This edit has no effect on servers, routing or durability."
-            : "Nothing was changed yet. This edit has these effects:");
-    plan.effects().forEach(effect -> form.addNotice(effect.text()));
   }
 
   /** Returns a request attribute set by {@link ResolvedPage#render}, or an empty string. */

@@ -22,7 +22,6 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
-import org.failoverdashboard.regions.api.edits.ServerCheck;
 import org.failoverdashboard.web.access.PermissionHolders;
 import org.failoverdashboard.web.problem.Problem;
 import org.failoverdashboard.web.problem.ProblemFactory;
@@ -241,18 +240,6 @@ public class SubmittedForm {
   /** Converts a REST path such as {@code nodes[0].port} or {@code grants[0]} to a field name. */
   private static String toFieldName(String field) {
     return field.substring(field.lastIndexOf('.') + 1).replaceFirst("\\[\\d+]$", "");
-  }
-
-  /** Shows a message above the form. */
-  void addNotice(String text) {
-    FacesContext.getCurrentInstance().addMessage(null, new FacesMessage(text));
-  }
-
-  /** Returns how the servers of new nodes are checked, by the form's checkbox. */
-  ServerCheck serverCheck() {
-    return Boolean.TRUE.equals(fieldValues.get("check"))
-        ? ServerCheck.REQUIRED
-        : ServerCheck.IF_RESPONDING;
   }
 
   /** Adds an error next to the field, or above the form if it has no such field. */

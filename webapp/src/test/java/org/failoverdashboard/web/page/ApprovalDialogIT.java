@@ -33,7 +33,11 @@ final class ApprovalDialogIT extends BrowserTestBase {
 
   @Override
   void tidyUp() {
-    system.dashboard().importInventory(it -> withPolicy(it, Programs.testPolicy()));
+    PolicyForm policy =
+        Programs.testPolicy()
+            .with(PolicyField.AUTOMATIC_FAILOVER, true)
+            .with(PolicyField.APPROVAL_REQUIRED, false);
+    system.dashboard().importInventory(it -> withPolicy(it, policy));
     system.dashboard().awaitHealthy();
   }
 

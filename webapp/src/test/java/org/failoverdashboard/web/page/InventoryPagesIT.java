@@ -9,7 +9,9 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import java.io.IOException;
 import java.nio.file.Files;
+import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.web.system.AdminRestClient;
 import org.failoverdashboard.web.system.RunningSystem;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.Test;
 final class InventoryPagesIT extends BrowserTestBase {
   private static final String DISCOVERED_PATH = "/clusters/found";
 
-  /** Else a test that ended early would leave two clusters that fail the same servers over. */
+  /** A test that ended early would leave its cluster in the inventory. */
   @Override
   void tidyUp() throws IOException, InterruptedException {
     AdminRestClient admin = new AdminRestClient(system.dashboard().program());
@@ -179,14 +181,14 @@ final class InventoryPagesIT extends BrowserTestBase {
     dashboardBrowser.field("promotion").selectOption("never");
 
     dashboardBrowser.press("preview");
-    assertThat(dashboardBrowser.field("all")).containsText(standby + " will no longer be promoted");
+    assertThat(page.locator("#plan")).containsText(standby + " will no longer be promoted");
     assertThat(dashboardBrowser.field("promotion")).hasValue("never");
     dashboardBrowser.checkPageAtAllWidths("node-preview");
 
     dashboardBrowser.open("/inventory/clusters/catalog");
     dashboardBrowser.fill("confirm", "catalog");
     dashboardBrowser.press("preview-delete");
-    assertThat(dashboardBrowser.field("all")).containsText("Monitoring and failover end");
+    assertThat(page.locator("#plan")).containsText("Monitoring and failover end");
     dashboardBrowser.checkPageAtAllWidths("cluster-deletion-preview");
 
     dashboardBrowser.open("/inventory/clusters/catalog/nodes/" + standby);
@@ -256,15 +258,22 @@ final class InventoryPagesIT extends BrowserTestBase {
     dashboardBrowser.open("/inventory/import");
     dashboardBrowser.fill("document", "regions:\n  - {code: [\n");
     dashboardBrowser.press("write");
-    assertThat(page.locator("main")).containsText("check the syntax");
+    assertThat(page.locator("main")).containsText("cannot be read as YAML");
   }
 
   @Test
   void discoversEditsExportsAndDeletesCluster() throws IOException {
-    LabNode primary = system.catalog().primary().orElseThrow();
-    LabNode standby =
-        system.catalog().nodes().stream().filter(node -> node != primary).findFirst().orElseThrow();
-    Credentials credentials = system.catalog().observer();
+    LabSpec spec =
+        LabSpec.asynchronous("found", system.directory("found"), "eu-west-1", "us-west-2");
+    try (LabCluster cluster = LabCluster.start(spec.withoutProxies(), system.time())) {
+      discoverEditExportAndDelete(cluster);
+    }
+  }
+
+  private void discoverEditExportAndDelete(LabCluster cluster) throws IOException {
+    LabNode primary = cluster.primary().orElseThrow();
+    LabNode standby = RunningSystem.standbyOf(cluster);
+    Credentials credentials = cluster.observer();
     dashboardBrowser.signIn("/inventory");
     page.getByText("Add a cluster").click();
     dashboardBrowser.fill("host", "127.0.0.1");

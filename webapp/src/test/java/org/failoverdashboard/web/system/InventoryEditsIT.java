@@ -40,6 +40,9 @@ final class InventoryEditsIT extends UnchangedInventory {
   private static final String SLOTS_SQL =
       "select count(*) from pg_replication_slots where not active";
 
+  private static final String REMOTE_SENDERS_SQL =
+      "select count(*) from pg_stat_replication where application_name = 'b'";
+
   private LabCluster cluster;
   private LabNode primary;
   private LabNode remote;
@@ -208,9 +211,7 @@ final class InventoryEditsIT extends UnchangedInventory {
     accept(policy("synchronous_goal", "node"));
     awaitList(primary, ManagedStandbyNames.of(List.of("b", "c")));
     remote.server().killHost();
-    system.awaitCondition(
-        "b to disconnect",
-        () -> query(primary, "select count(*) from pg_stat_replication").equals("1"));
+    system.awaitCondition("b to disconnect", () -> query(primary, REMOTE_SENDERS_SQL).equals("0"));
 
     refuse(policy("synchronous_goal", "region"), "set on_no_standby to continue");
     accept(policy("on_no_standby", "continue"));
@@ -341,9 +342,7 @@ final class InventoryEditsIT extends UnchangedInventory {
   void lostLastStandbyLeavesOnceCommitsMayContinue() throws Exception {
     accept(delete("c"));
     remote.server().killHost();
-    system.awaitCondition(
-        "b to disconnect",
-        () -> query(primary, "select count(*) from pg_stat_replication").equals("0"));
+    system.awaitCondition("b to disconnect", () -> query(primary, REMOTE_SENDERS_SQL).equals("0"));
 
     assertThat(send(delete("b")).text()).contains("set on_no_standby to continue");
     accept(policy("on_no_standby", "continue"));

@@ -95,6 +95,7 @@ final class DurabilityRules {
       NodeName successor = survey.successor(change, node, index).orElse(null);
       if (successor != null
           && successor.cluster().equals(change.name())
+          && before.node(successor.node()).isEmpty()
           && node.promotion() != Promotion.NEVER
           && (server == null || !server.streaming().contains(successor.node()))) {
         return Optional.of(

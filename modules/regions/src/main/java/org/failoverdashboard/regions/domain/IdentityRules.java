@@ -92,7 +92,7 @@ final class IdentityRules {
       ClusterChange change, DeclaredNode node, Violation failure) {
     boolean inUse =
         change.nodeBefore(node.name()).isPresent()
-            && (node.primary() || !(node.maintenance() || joinsCredentialChange(change, node)))
+            && (node.primary() || !(node.maintenance() || isDownAtSameAddress(change, node)))
             && change.nodesBefore().stream()
                 .anyMatch(it -> survey.identityBefore(change, it).isPresent());
     if (!inUse) {
@@ -111,13 +111,10 @@ final class IdentityRules {
                             .formatted(node.name()))));
   }
 
-  /** A standby that is down gets a new password together with the nodes on which it works. */
-  private boolean joinsCredentialChange(ClusterChange change, DeclaredNode node) {
+  /** A standby that is down, or awaits its rebuild, cannot show whether new credentials work. */
+  private boolean isDownAtSameAddress(ClusterChange change, DeclaredNode node) {
     DeclaredNode old = change.nodeBefore(node.name()).orElseThrow();
-    return old.address().equals(node.address())
-        && survey.identityBefore(change, old).isEmpty()
-        && change.nodesAfter().stream()
-            .anyMatch(it -> survey.proposed().containsKey(new NodeName(change.name(), it.name())));
+    return old.address().equals(node.address()) && survey.identityBefore(change, old).isEmpty();
   }
 
   private Optional<String> identityProblem(

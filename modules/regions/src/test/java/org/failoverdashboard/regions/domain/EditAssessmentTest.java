@@ -84,6 +84,14 @@ class EditAssessmentTest {
   }
 
   @Test
+  void deletingADuplicateLeavesItsServerUnchanged() {
+    scenario.servers.put("alias", scenario.servers.get("a"));
+    scenario.save(add("x", "eu", "host: 'alias'"));
+
+    assertThat(scenario.assess(delete("x")).cleanups()).isEmpty();
+  }
+
+  @Test
   void refusesExchangedAddresses() {
     assertInvalid(
         replaceNodes(
