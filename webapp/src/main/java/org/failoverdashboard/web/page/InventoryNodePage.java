@@ -86,6 +86,9 @@ public class InventoryNodePage {
         InventoryPage.serverCheck(Boolean.TRUE.equals(form.getValues().get("check"))),
         clusterPagePath());
     form.askForSecretAgain("password");
+    if (inventory.getPlan() != null && form.text("password") != null) {
+      form.addError("password", "is not kept after a preview; enter it again");
+    }
   }
 
   public void delete() {

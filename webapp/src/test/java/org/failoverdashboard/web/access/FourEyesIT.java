@@ -43,7 +43,7 @@ final class FourEyesIT {
 
   @AfterAll
   static void restorePolicy() throws Exception {
-    updatePolicy("");
+    updatePolicy("\"automatic_failover\":true,\"approval_required\":false,");
     SYSTEM.dashboard().awaitHealthy();
   }
 

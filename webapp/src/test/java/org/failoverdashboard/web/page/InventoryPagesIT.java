@@ -184,6 +184,9 @@ final class InventoryPagesIT extends BrowserTestBase {
     assertThat(page.locator("#plan")).containsText(standby + " will no longer be promoted");
     assertThat(dashboardBrowser.field("promotion")).hasValue("never");
     dashboardBrowser.checkPageAtAllWidths("node-preview");
+    dashboardBrowser.fill("password", system.catalog().observer().password());
+    dashboardBrowser.press("preview");
+    assertThat(dashboardBrowser.fieldError("password")).containsText("enter it again");
 
     dashboardBrowser.open("/inventory/clusters/catalog");
     dashboardBrowser.fill("confirm", "catalog");
