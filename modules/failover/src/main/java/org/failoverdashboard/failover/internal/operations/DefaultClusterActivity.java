@@ -103,9 +103,15 @@ public record DefaultClusterActivity(
   }
 
   /**
-   * Only the leader instance knows its running commands, so a rejoin that is due counts too. One
-   * that keeps failing on a lost host does not.
+   * Only the leader instance knows its running commands, so a rejoin that is due counts too. After
+   * a failed attempt, it is due only once the node responds.
    */
+  private boolean isRejoining(ClusterObservations observed, NodeObservations node) {
+    return snapshots.rejoining().contains(node.node().id())
+        || (observed.replaced().contains(node.node().id())
+            && (node.current().isPresent() || observed.rejoinFailure(node.node()).isEmpty()));
+  }
+
   private List<RunningOperation> rejoins(ClusterObservations observed) {
     if (observed.cluster().paused()
         || !isOurs(observed.cluster().id())
@@ -114,10 +120,7 @@ public record DefaultClusterActivity(
     }
     return observed.others().stream()
         .filter(it -> !it.node().maintenance() && rejoin.isAvailable(it.node()))
-        .filter(it ->
-            observed.replaced().contains(it.node().id())
-                || snapshots.rejoining().contains(it.node().id()))
-        .filter(it -> observed.rejoinFailure(it.node()).isEmpty())
+        .filter(it -> isRejoining(observed, it))
         .map(it -> it.node().name())
         .map(name -> new RunningOperation(Type.REJOIN, "The rejoin of " + name, Set.of(name)))
         .toList();
