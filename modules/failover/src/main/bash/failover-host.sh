@@ -6,11 +6,18 @@
 #   failover-host --version
 #   failover-host PORT restart
 #   failover-host PORT rejoin NODE PRIMARY_HOST PRIMARY_PORT APPLICATION_NAME [--require FEATURE] [--dry-run]
+#
+# The key cannot run these; see docs/operations/guard.md:
+#
+#   failover-host PORT guard                   the service that fences a primary, and lifts that fence
+#   failover-host PORT before-start            fences a primary that is about to start
+#   failover-host PORT unfence                 lifts the guard's fence
 set -euo pipefail
 PATH=$PATH:/usr/sbin:/sbin
 self=$(readlink -f "$0")
 rejoin=${self%/*}/failover-rejoin
-PEERS= # the replication addresses of the cluster's nodes
+PEERS=       # the replication addresses of the cluster's nodes
+OWN_ADDRESS= # the one of this node
 
 refuse() { echo "failover-host: $1" >&2; exit "${2:-2}"; }
 usage() { refuse 'only the actions check, restart and rejoin are allowed'; }
@@ -38,6 +45,12 @@ check_sudo() {
 }
 
 check_unit() { [ -z "$systemd_unit" ] || is_unit_active || ! is_running || die "the unit $systemd_unit is not active"; }
+
+check_guard() {
+  [ -n "$systemd_unit" ] || return 0
+  [[ $(unit_property "$systemd_unit" ExecStartPre) == *before-start* ]] || die "the unit $systemd_unit does not run the guard before a start"
+  if [ ! -e "$state.guard-lock" ] || flock -n "$state.guard-lock" true; then die "the unit failover-guard-$port is not running"; fi
+}
 
 check_shared_memory() { ! logout_removes_shared_memory || die "$owner is not a system user, and RemoveIPC is on"; }
 
@@ -128,6 +141,7 @@ check() {
   run_check shared_memory '' check_shared_memory
   run_check sudo '' check_sudo
   run_check unit '' check_unit
+  run_check guard '' check_guard
   run_check files '' check_files
   run_check space '' check_space
 }
@@ -149,13 +163,15 @@ restart() {
   return "$status"
 }
 
+local_actions='guard|before-start|unfence'
 if [ $# = 0 ]; then
+  local_actions=check
   [[ ${SSH_ORIGINAL_COMMAND-} =~ ^[[:alnum:]\ _./:@%+=,-]+$ ]] || usage
   read -ra words <<<"$SSH_ORIGINAL_COMMAND"
   set -- "${words[@]}"
 fi
 [ "$*" != --version ] || exec bash "$rejoin" --version
-[[ ${1-} =~ ^[0-9]{1,5}$ && ${2-} =~ ^(check|restart|rejoin)$ ]] || usage
+[[ ${1-} =~ ^[0-9]{1,5}$ && ${2-} =~ ^(check|restart|rejoin|$local_actions)$ ]] || usage
 port=$1 host_action=$2
 shift 2
 export FAILOVER_REJOIN_CONF=/etc/failover-host/$port.conf
@@ -166,6 +182,16 @@ PATH=${BIN:+$BIN:}$PATH
 protect_shared_memory
 case $host_action in
   check) check "$@" ;;
+  guard | before-start | unfence)
+    [ $# = 0 ] || usage
+    rebuild=yes # a new standby has no data yet
+    primary_version() { data_version; }
+    find_server
+    # Unlike runuser, setpriv opens no PAM session, whose end could delete the server's shared memory.
+    [[ $user_id != 0 || $owner == root ]] ||
+      HOME=$home exec setpriv --reuid "$(id -u "$owner")" --regid "$(id -g "$owner")" --init-groups bash "$self" "$port" "$host_action"
+    case $host_action in guard) guard ;; before-start) fence_before_start ;; unfence) unfence ;; esac
+    ;;
   restart) if [ $# = 0 ]; then restart; else usage; fi ;;
   rejoin)
     [[ ${1-} != -* ]] || usage

@@ -1,6 +1,7 @@
 # Reads the server's configuration, and edits postgresql.auto.conf.
 
 keep_all_wal="wal_keep_size = '1000TB'"
+read_only="default_transaction_read_only = 'on'"
 
 # Prints nothing for a setting that this version lacks. why_unready rejects an unreadable configuration.
 configured() { as_postgres "$BIN/postgres" ${DATA:+-D "$DATA"} -c "config_file=$config" -C "$1" 2>/dev/null || true; }
@@ -30,21 +31,26 @@ remove_temporary_settings() {
   remove "$state.temporary"
 }
 
-# Filter that removes the fence and sets the upstream. The fence stores the old values in synchronous_standby_names.
-standby_settings() {
-  local lines fence names='' commit='' conninfo=$upstream
-  local drop='default_transaction_read_only|primary_conninfo|primary_slot_name|recovery_target[a-z_]*'
+# Filter that removes the fence. The fence stores the old values in synchronous_standby_names.
+without_fence() {
+  local lines fence names commit='' drop="$read_only$"
   lines=$(cat)
   fence=$(sed -n "s/^synchronous_standby_names = '\"failover-dashboard: nobody, \(.*\)\"'$/, \1/p" <<<"$lines")
   if [ -n "$fence" ]; then
-    drop+='|synchronous_standby_names'
-    [[ $fence != *", instead of "* ]] || names=${fence#*, instead of }
+    drop+='|synchronous_standby_names *='
     commit=$(sed -n 's/^, [^,]*, synchronous_commit was \([a-z_]*\).*/\1/p' <<<"$fence")
-    [ -z "$commit" ] || drop+='|synchronous_commit'
+    [ -z "$commit" ] || drop+='|synchronous_commit *='
   fi
-  sed -E "/^($drop) *=/d; /^$keep_all_wal$/d" <<<"$lines"
-  [ -z "$names" ] || printf "synchronous_standby_names = '%s'\n" "${names//\"\"/\"}"
+  sed -E "/^($drop)/d" <<<"$lines"
+  names=${fence#*, instead of }
+  [ "$names" = "$fence" ] || printf "synchronous_standby_names = '%s'\n" "${names//\"\"/\"}"
   case $commit in '' | unset) ;; *) setting synchronous_commit "$commit" ;; esac
+}
+
+# Filter that removes the fence and sets the upstream.
+standby_settings() {
+  local conninfo=$upstream drop='default_transaction_read_only|primary_conninfo|primary_slot_name|recovery_target[a-z_]*'
+  without_fence | sed -E "/^($drop) *=/d; /^$keep_all_wal$/d"
   [[ $REPLICATION == *dbname* ]] || conninfo+=' dbname=postgres' # needed only for slot synchronization
   setting primary_conninfo "$conninfo"
   setting primary_slot_name "$SLOT"

@@ -26,6 +26,7 @@ SAVE_DIRECTORY=                         # for the diverged WAL and the server lo
 SAVE_DAYS=30                            # a later rejoin deletes what was saved there more than this many days ago
 REPORT_ROWS=100000                      # maximum number of lost rows to report; 0: no row values leave this host
 REPORT_SECONDS=300                      # time limit for reading the lost rows of one database
+GUARD_SECONDS=300                       # how long the guard of failover-host fences a started primary for a missing node
 UNIT=                                   # systemd unit, if it is not found automatically
 START=                                  # start and stop commands, to replace pg_ctlcluster, systemctl
 STOP=                                   # or pg_ctl
