@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.domain;
 
+import java.util.stream.Stream;
 import static java.util.Comparator.naturalOrder;
 
 import java.util.List;
@@ -137,7 +138,7 @@ public record DecisionFacts(
   /** Returns the synchronous commit settings that a node in this state has as the primary. */
   static SynchronousCommitConfig commitConfig(DecisionSnapshot snapshot, ServerState state) {
     return new SynchronousCommitConfig(
-        state.synchronousStandbyNames(),
+        FencingStandbyNames.withoutGuardFence(state.synchronousStandbyNames()),
         state.waitsSince() == null
             ? state.synchronousCommit()
             : SynchronousCommitConfig.RECENTLY_CHANGED,
@@ -287,6 +288,14 @@ public record DecisionFacts(
   /** Returns the nodes other than the published primary that accept writes. */
   List<NodeObservations> unpublishedWriters() {
     return writable.stream().filter(node -> !isPublishedPrimary(node)).toList();
+  }
+
+  /** Returns the unpublished nodes that accept writes, or would once their guard allows it. */
+  Stream<NodeObservations> strayPrimaries() {
+    return snapshot.observations().others().stream()
+        .filter(node ->
+            writable.contains(node)
+                || node.current().filter(FencingStandbyNames::isFencedByGuard).isPresent());
   }
 
   /** Whether the published primary accepts writes. */

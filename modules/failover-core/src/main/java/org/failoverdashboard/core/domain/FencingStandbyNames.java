@@ -20,11 +20,16 @@ import org.jspecify.annotations.Nullable;
 public final class FencingStandbyNames {
   private static final String MARKER_PREFIX = "failover-dashboard: nobody, ";
 
-  /** A fence uses term 0. Earlier releases wrote {@code fenced}. */
+  private static final String GUARD = "guard";
+
+  /**
+   * An instance's fence uses term 0, and the guard on a host writes {@link #GUARD}. Earlier
+   * releases wrote {@code fenced}.
+   */
   private static final Pattern FENCE_PATTERN =
       Pattern.compile(
           Pattern.quote(MARKER_PREFIX)
-              + "(?:term 0|term (\\d+)|fenced)(?:, synchronous_commit was (\\w+))?(?:, instead of (.*))?",
+              + "(?:term 0|term (\\d+)|fenced|guard)(?:, synchronous_commit was (\\w+))?(?:, instead of (.*))?",
           Pattern.DOTALL);
 
   /**
@@ -144,6 +149,26 @@ public final class FencingStandbyNames {
     return !state.inRecovery()
         && state.readOnly()
         && isFencingValue(state.synchronousStandbyNames());
+  }
+
+  /** Whether the guard on its host has fenced the server, and can lift that fence by itself. */
+  public static boolean isFencedByGuard(ServerState state) {
+    return isFenced(state) && isGuardValue(state.synchronousStandbyNames());
+  }
+
+  /**
+   * Returns the standbys that commits wait for, also after the guard has lifted its fence. It may
+   * do that while no instance can see the server.
+   */
+  static String withoutGuardFence(String names) {
+    if (!isGuardValue(names)) {
+      return names;
+    }
+    return replacedCommit(names) == null ? withoutFence(names) : "";
+  }
+
+  private static boolean isGuardValue(String names) {
+    return names.startsWith("\"" + MARKER_PREFIX + GUARD);
   }
 
   /** Returns the switchover term in the value, if any. */

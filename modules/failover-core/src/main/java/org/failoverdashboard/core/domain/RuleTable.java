@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.domain;
 
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import static org.failoverdashboard.core.domain.RuleTable.Rule.rule;
 
 import java.time.Duration;
@@ -39,6 +40,9 @@ public final class RuleTable {
   /** The rule for a cluster in which no node accepts writes. */
   public static final String NO_PRIMARY_RULE = "no-primary";
 
+  /** The rule that lifts the fence of a host's guard. */
+  public static final String GUARD_FENCE_RULE = "guard-fence";
+
   /** The rule for a manual failover of a primary that is out of disk space or transaction IDs. */
   static final String REQUESTED_WITHOUT_SPACE_RULE = "ordered-without-room";
 
@@ -52,9 +56,7 @@ public final class RuleTable {
                   "stray-primary",
                   "another node accepts writes on an earlier timeline than the"
                       + " published primary, or alongside it on the same timeline",
-                  facts ->
-                      facts.unpublishedWriters().stream()
-                          .anyMatch(strayPrimary -> shouldFence(facts, strayPrimary)),
+                  facts -> facts.strayPrimaries().anyMatch(node -> shouldFence(facts, node)),
                   DecisionOutcome.FENCE,
                   "a former primary, or a node whose promotion was abandoned, has"
                       + " returned and must not accept writes")
@@ -188,6 +190,17 @@ public final class RuleTable {
                   quiescedPrimary(facts).orElseThrow().node().name()
                       + " was quiesced for a switchover that has ended")
               .withSubject(facts -> quiescedPrimary(facts).orElseThrow()),
+          rule(
+                  GUARD_FENCE_RULE,
+                  "the guard on its host has fenced the published primary, and no other node"
+                      + " was promoted",
+                  RuleTable::mayLiftGuardFence,
+                  DecisionOutcome.RELEASE,
+                  "the guard fences a primary at each start, because it may have been replaced")
+              .withReason(facts ->
+                  facts.snapshot().primary().orElseThrow().node().name()
+                      + " was fenced by its guard, and is still the primary")
+              .withSubject(facts -> facts.snapshot().primary().orElseThrow()),
           rule(
                   "follows-elsewhere",
                   "the cluster has no published primary, and its nodes are standbys of a server"
@@ -427,6 +440,23 @@ public final class RuleTable {
     return facts.successor().orElseThrow();
   }
 
+  /** A node that accepted writes alongside the primary is a separate copy, not its successor. */
+  private static boolean mayLiftGuardFence(DecisionFacts facts) {
+    ClusterObservations observations = facts.snapshot().observations();
+    return facts.diagnosedWithoutFailover(Kind.NO_PRIMARY)
+        && observations
+            .primary()
+            .flatMap(NodeObservations::current)
+            .filter(FencingStandbyNames::isFencedByGuard)
+            .isPresent()
+        && observations.complete()
+        && observations.others().stream()
+            .filter(node -> SuccessorDetector.promotedAfterPrimaryLoss(observations, node))
+            .flatMap(node -> node.lastKnown().stream())
+            .filter(state -> state.systemIdentifier().equals(facts.publishedSystemIdentifier()))
+            .noneMatch(state -> !state.inRecovery() && state.timeline() > facts.publishedTimeline());
+  }
+
   /** Finds a manually promoted node, unless the request overrides competing timelines. */
   private static Optional<NodeObservations> manuallyPromotedNode(DecisionFacts facts) {
     boolean primaryGone =
@@ -491,8 +521,7 @@ public final class RuleTable {
   }
 
   private static NodeObservations strayPrimaryToFence(DecisionFacts facts) {
-    return facts.unpublishedWriters().stream()
-        .filter(it -> shouldFence(facts, it))
+    return facts.strayPrimaries().filter(it -> shouldFence(facts, it))
         .findFirst()
         .orElseThrow();
   }

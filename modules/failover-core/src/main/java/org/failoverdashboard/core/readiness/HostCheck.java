@@ -19,6 +19,7 @@ public record HostCheck(String node, Subject subject, String peer, Status status
     SPACE("free space"),
     SHARED_MEMORY("RemoveIPC setting"),
     UNIT("systemd unit"),
+    GUARD("guard"),
     FILES("file permissions"),
     /** The dry run of a rejoin after a crash. */
     REJOIN("rejoin"),
@@ -66,7 +67,7 @@ public record HostCheck(String node, Subject subject, String peer, Status status
     return status == Status.FAILED
         && switch (subject) {
           case ACCESS, SCRIPT, SUDO -> true;
-          case SCRIPT_VERSION, SPACE, SHARED_MEMORY, UNIT, FILES, REJOIN -> false;
+          case SCRIPT_VERSION, SPACE, SHARED_MEMORY, UNIT, GUARD, FILES, REJOIN -> false;
           case REPLICATION_LOGIN -> copySource == null || copySource.equals(peer);
           case STREAMING_LOGIN, REWIND_LOGIN -> copySource == null;
         };

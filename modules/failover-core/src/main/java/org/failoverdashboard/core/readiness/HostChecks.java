@@ -57,6 +57,13 @@ final class HostChecks {
               "{node} runs outside systemd, which cannot stop or restart it: {value}.",
               "Run a rolling restart. If that is the wrong unit, set UNIT in /etc/failover-host/PORT.conf first."),
           new ReadinessCheck(
+              "host-guard",
+              LONG_WAY_BACK,
+              "systemd manages the server, and its guard is missing or stopped",
+              failedHostChecks(Subject.GUARD),
+              "{node} could accept writes after it was replaced as the primary: {value}.",
+              RUN_SETUP_REMEDY + " to install and start the guard."),
+          new ReadinessCheck(
               "host-files",
               LONG_WAY_BACK,
               "the data directory holds a file that PostgreSQL cannot read",

@@ -366,7 +366,13 @@ public final class ClusterSupervisor {
       }
       case ADOPT -> primaryReconciler.adopt(snapshot, decision, leaseToken);
       case FENCE -> primaryReconciler.fence(snapshot, decision, leaseToken);
-      case RELEASE -> primaryReconciler.release(snapshot, decision, leaseToken);
+      case RELEASE -> {
+        if (decision.rule().equals(RuleTable.GUARD_FENCE_RULE)) {
+          primaryReconciler.liftGuardFence(snapshot, decision);
+        } else {
+          primaryReconciler.release(snapshot, decision, leaseToken);
+        }
+      }
       case FAIL_OVER -> {
         if (!state.retryTimer().isBackingOff()) {
           Duration queueDelay = snapshotFactory.queueDelay(observed.observations().cluster());

@@ -217,6 +217,36 @@ public final class PrimaryReconciler {
         .probeNow(observations.cluster().id(), List.of(primary.node()), PROBE_TIMEOUT);
   }
 
+  /** Unfences the published primary, once the control database confirms that no failover runs. */
+  void liftGuardFence(DecisionSnapshot snapshot, Decision decision)
+      throws InterruptedException {
+    if (!supervisorContext.leadership().leading() || retry.isBackingOff()) {
+      return;
+    }
+    Cluster cluster = snapshot.cluster();
+    Node primary = snapshot.primary().orElseThrow().node();
+    try {
+      if (supervisorContext.records().failingOver().contains(cluster.id())) {
+        return;
+      }
+      supervisorContext.servers().unfence(primary);
+      retry.reset();
+      supervisorContext
+          .emitter()
+          .write(
+              cluster.name(),
+              "cluster.primary_unfenced",
+              Actor.rule(decision.rule()),
+              supervisedCluster.incidentId(),
+              decision.reason(),
+              Map.of("node", primary.name(), "rule", decision.rule()));
+    } catch (NodeOperationException | FailoverLogException error) {
+      supervisorContext.errors().failed("lift the guard's fence", error);
+      retry.backOff();
+    }
+    supervisorContext.monitors().probeNow(cluster.id(), List.of(primary), PROBE_TIMEOUT);
+  }
+
   /**
    * Restores writes after both the control database and the switchover's instance were lost. Every
    * standby must stream first, which proves that none is being promoted ({@link

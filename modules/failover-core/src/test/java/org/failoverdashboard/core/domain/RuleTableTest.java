@@ -22,6 +22,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests each failover rule, and which node it promotes or fences. */
 final class RuleTableTest {
+  private static final String GUARD_FENCE =
+      "\"failover-dashboard: nobody, guard, instead of ANY 1 (beta, gamma)\"";
+
   static Stream<Arguments> cases() {
     return Stream.of(
         Arguments.of(
@@ -134,6 +137,22 @@ final class RuleTableTest {
             TestCluster.healthy().receivesNothing("alpha", 1000)),
         Arguments.of(
             "no-primary", DecisionOutcome.REFUSE, TestCluster.healthy().readOnly("alpha", 1000, 1)),
+        Arguments.of("guard-fence", DecisionOutcome.RELEASE, guardedCluster()),
+        Arguments.of("guard-fence", DecisionOutcome.RELEASE, guardedCluster().paused()),
+        Arguments.of("guard-fence", DecisionOutcome.RELEASE, guardedCluster().refuses("beta")),
+        Arguments.of(
+            "no-primary",
+            DecisionOutcome.REFUSE,
+            guardedCluster().readOnly("beta", 1100, 2).paused()),
+        Arguments.of(
+            "stray-primary",
+            DecisionOutcome.FENCE,
+            new TestCluster()
+                .withPrimary("beta")
+                .writes("beta", 1100, 2)
+                .streams("gamma", 1100, 2, "beta")
+                .standbyNames(GUARD_FENCE)
+                .readOnly("alpha", 1000, 1)),
         Arguments.of("quiesce-left", DecisionOutcome.RELEASE, quiescedCluster()),
         Arguments.of("no-primary", DecisionOutcome.REFUSE, quiescedCluster().paused()),
         Arguments.of("no-primary", DecisionOutcome.REFUSE, quiescedCluster().maintenance("alpha")),
@@ -259,6 +278,25 @@ final class RuleTableTest {
             "loss-not-allowed", DecisionOutcome.REFUSE, TestCluster.deadPrimary().refuses("gamma")),
         Arguments.of("primary-dead", DecisionOutcome.FAIL_OVER, TestCluster.deadPrimary()),
         Arguments.of("unknown", DecisionOutcome.WATCH, new TestCluster()));
+  }
+
+  private static TestCluster guardedCluster() {
+    return TestCluster.deadPrimary("ANY 1 (beta, gamma)")
+        .standbyNames(GUARD_FENCE)
+        .readOnly("alpha", 1000, 1);
+  }
+
+  @Test
+  void primaryThatFailsBehindItsGuardFenceIsReplaced() {
+    TestCluster cluster =
+        guardedCluster()
+            .streams("beta", 1000)
+            .streams("gamma", 1000)
+            .refuses("alpha")
+            .receivesNothing("beta", 1000)
+            .receivesNothing("gamma", 1000);
+
+    assertThat(rule(cluster)).isEqualTo("primary-dead");
   }
 
   private static TestCluster quiescedCluster() {

@@ -99,6 +99,7 @@ class ReadinessTableTest {
         new Case(
             it -> it.hostFails(HostCheck.Subject.SHARED_MEMORY, ""), "host-shared-memory beta"),
         new Case(it -> it.hostFails(HostCheck.Subject.UNIT, ""), "host-unit beta"),
+        new Case(it -> it.hostFails(HostCheck.Subject.GUARD, ""), "host-guard beta"),
         new Case(it -> it.hostFails(HostCheck.Subject.FILES, ""), "host-files beta"),
         new Case(it -> it.hostFails(HostCheck.Subject.REJOIN, "gamma"), "host-rejoin beta"),
         new Case(

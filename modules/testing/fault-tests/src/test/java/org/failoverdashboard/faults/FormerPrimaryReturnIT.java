@@ -24,6 +24,8 @@ class FormerPrimaryReturnIT {
       where backend_type = 'walsender' and application_name = 'failover-dashboard'
       """;
 
+  private static final String STANDBY_NAMES_SQL = "show synchronous_standby_names";
+
   @TempDir Path directory;
 
   @Test
@@ -51,6 +53,43 @@ class FormerPrimaryReturnIT {
       lab.await("it is said", () -> !lab.emittedEvents("incident.rejoined").isEmpty());
       lab.assertNoSplitBrainOrDataLoss();
     }
+  }
+
+  @Test
+  @Tag("core")
+  void liftsGuardFenceOnlyOnThePublishedPrimary() throws SQLException {
+    try (FaultLab lab = FaultLab.plan().instances("one").start(directory)) {
+      LabNode primary = lab.primary();
+      String names = FaultLab.queryText(primary, STANDBY_NAMES_SQL);
+      lab.setClusterPaused(true);
+
+      writeGuardFence(lab, primary, names);
+
+      lab.await("the lift", () -> !lab.emittedEvents("cluster.primary_unfenced").isEmpty());
+      assertThat(FaultLab.queryText(primary, STANDBY_NAMES_SQL)).isEqualTo(names);
+      lab.setClusterPaused(false);
+      lab.awaitWrite();
+
+      primary.server().killHost();
+      lab.awaitFailoverFrom(primary);
+      lab.setClusterPaused(true);
+      primary.server().start();
+      writeGuardFence(lab, primary, names);
+      lab.setClusterPaused(false);
+
+      lab.await("the fence", () -> !lab.emittedEvents("cluster.stray_primary_fenced").isEmpty());
+      assertThat(FaultLab.queryText(primary, STANDBY_NAMES_SQL)).contains("term 0");
+      assertThat(lab.emittedEvents("cluster.primary_unfenced")).hasSize(1);
+    }
+  }
+
+  private static void writeGuardFence(FaultLab lab, LabNode node, String names) {
+    lab.execute(
+        node,
+        "alter system set synchronous_standby_names = '\"failover-dashboard: nobody, guard, instead of %s\"'"
+            .formatted(names.replace("\"", "\"\"")),
+        "alter system set default_transaction_read_only = on",
+        "select pg_reload_conf()");
   }
 
   /** A server writes WAL when it comes up, which the new primary never had. */

@@ -61,6 +61,7 @@ record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
             Subject.SPACE,
             Subject.SHARED_MEMORY,
             Subject.UNIT,
+            Subject.GUARD,
             Subject.FILES)) {
       checks.add(parseCheck(subject, "", "", output));
     }

@@ -175,6 +175,7 @@ final class ReadinessQueries {
         from pg_stat_activity join pg_roles on pg_roles.oid = usesysid and rolsuper
         where backend_type = 'client backend' and pid <> pg_backend_pid()
           and not (usename = session_user and application_name = 'failover-dashboard')
+          and not (application_name = 'failover-guard' and client_addr is null)
         """);
     QUERIES_BY_KIND.put(
         Kind.SLOT,

@@ -43,14 +43,15 @@ final class ConfigurationFence {
   private static final String UNSET_LEVEL = "unset";
 
   /**
-   * Matches client sessions other than ours. Sessions that are still authenticating are skipped:
+   * Matches client sessions other than ours and the guard's. Sessions that are still authenticating are skipped:
    * only a superuser can terminate them (PostgreSQL's signalfuncs.c), and they load the fence
    * before their first command.
    */
   static final String CLIENTS_CONDITION =
       """
       backend_type = 'client backend' and pid <> pg_backend_pid() and usesysid is not null
-        and not (usename = session_user and application_name = 'failover-dashboard')\
+        and not (usename = session_user and application_name = 'failover-dashboard')
+        and not (application_name = 'failover-guard' and client_addr is null)\
       """;
 
   /** Matches the apply workers of logical replication, pglogical and spock. */
