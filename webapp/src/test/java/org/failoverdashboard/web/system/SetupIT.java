@@ -31,7 +31,7 @@ final class SetupIT {
       "SELECT string_agg(reset_val, ' ' ORDER BY name) FROM pg_settings WHERE name ~ '^tcp_keepalives_i';";
   private static final String HBA_FILE = "/etc/postgresql/*/main/pg_hba.conf";
   private static final String REMAINS_COMMAND =
-      "find /etc/sudoers.d /etc/failover-host /usr/local/bin ~postgres/.ssh/authorized_keys ~postgres/.rejoin-* ! -type d 2>/dev/null | grep -E 'failover|postgres' || true;"
+      "find /etc/sudoers.d /etc/failover-host /etc/systemd/system/*-{guard-*,main.service.d} /usr/local/bin ~postgres/.ssh/authorized_keys ~postgres/.rejoin-* ! -type d 2>/dev/null | grep -E 'failover|postgres' || true;"
           + " grep -shE 'failover|wal_keep_size' ~postgres/.pgpass* ~postgres/*/main/postgresql.auto.conf "
           + HBA_FILE
           + " || true";
@@ -196,7 +196,7 @@ final class SetupIT {
     assertThat(hosts.onApplicationHost(sshCommand + "5432 check").text())
         .contains("script\t\tpassed");
     for (String command :
-        List.of("<<<id", "id", "'5432 check; id'", "'5432 check $(id)'", "../x check")) {
+        List.of("<<<id", "id", "'5432 check; id'", "'5432 check $(id)'", "../x check", "5432 unfence")) {
       assertThat(hosts.onApplicationHost(sshCommand + command).text())
           .as(command)
           .contains("only the actions")
@@ -383,6 +383,15 @@ final class SetupIT {
         """
         install /dev/stdin /usr/local/bin/systemctl <<'END'
         #!/bin/sh
+        guard='/usr/local/bin/failover-host 5432 guard'
+        case "$*" in
+          'show -p ExecStartPre '*) exec grep -hs ExecStartPre /etc/systemd/system/*.d/failover-guard-5432.conf ;;
+          '-q is-active failover-guard-5432') exec pgrep -f "$guard" >/dev/null ;;
+          *'restart failover-guard-5432') pkill -f "$guard"; exec setsid -f $guard </dev/null >/dev/null 2>&1 ;;
+          disable*failover-guard-5432) pkill -f "$guard"; exit 0 ;;
+          enable*failover-guard-5432 | daemon-reload) exit 0 ;;
+          start*) /usr/local/bin/failover-host 5432 before-start ;;
+        esac
         [ "$1" != show ] || exec echo LoadState=loaded
         [ "$1" != is-active ] || exec echo active
         [ "$(id -u)" = 0 ] && exec pg_ctlcluster --skip-systemctl-redirect "${2#*@}" "$1"

@@ -54,7 +54,7 @@ record HostConfiguration(
         logins(member)
             .set("PUBLIC_KEY", publicKey)
             .set("PASSFILE", upstream.flatMap(it -> it.value("passfile")).orElse(""))
-            .set("SCRIPT_SETTINGS", scriptSettings());
+            .set("SCRIPT_SETTINGS", scriptSettings(member));
     if (afterPatroni) {
       script.set("TAKEOVER", "yes");
     }
@@ -183,13 +183,14 @@ record HostConfiguration(
     return sortedLines(lines.stream());
   }
 
-  private String scriptSettings() {
+  private String scriptSettings(Member member) {
     return new ShellScript()
         .set("REPLICATION", connectionString(accounts.replicationAccounts.getFirst()))
         .set(
             "REWIND",
             connectionString(accounts.rewind) + " dbname=" + escape(cluster.database(), "' "))
         .set("PEERS", peerAddresses().collect(Collectors.joining(" ")))
+        .set("OWN_ADDRESS", member.replicationAddress())
         .set("DASHBOARD_ADDRESSES", String.join(" ", dashboardAddresses))
         .assignments();
   }

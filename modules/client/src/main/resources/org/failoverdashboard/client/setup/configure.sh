@@ -111,7 +111,7 @@ find_unit() {
   if [ -z "$unit" ]; then
     unit=$(defined_unit)
     if [ -d /run/systemd/system ] && [ -z "$unit" ]; then
-      warn 'No systemd unit was found for the server, so restarts use pg_ctl. If it has one, start it that way and run setup again.'
+      warn 'No systemd unit was found for the server, so restarts use pg_ctl and no guard is installed. If it has one, start it that way and run setup again.'
     elif [ -d /run/systemd/system ] && is_running; then
       warn "The server runs outside its unit $unit. 'failover restart' starts it there."
     fi
@@ -144,6 +144,47 @@ configure_sudo() {
   done
 }
 
+# The server's unit only wants the guard, and ignores its failures. A fence is written only while the service that can
+# lift it is running.
+configure_guard() {
+  local output
+  [ -n "$unit" ] || return 0
+  [ -n "$dry_run" ] || install -d -m 755 "$(dirname "$(guard_drop_in)")"
+  output=$(
+    set -e
+    backup_suffix=
+    write_file "$guard_unit_file" root 644 "# Written by failover setup. 'failover release' removes it.
+[Unit]
+Description=Failover Dashboard guard for PostgreSQL on port $PORT
+RequiresMountsFor=\"$data\"
+StartLimitIntervalSec=0
+
+[Service]
+User=$owner
+ExecStart=/usr/local/bin/failover-host $PORT guard
+Restart=always
+RestartSec=2
+OOMScoreAdjust=-900
+
+[Install]
+WantedBy=multi-user.target" 'Install the guard, which fences a replaced primary'
+    write_file "$(guard_drop_in)" root 644 "# Written by failover setup. 'failover release' removes it.
+[Unit]
+Wants=$guard_unit.service
+After=$guard_unit.service
+
+[Service]
+ExecStartPre=-+/bin/sh -c 'systemctl -q is-active $guard_unit && exec timeout -s KILL 15 /usr/local/bin/failover-host $PORT before-start'" \
+      "Run the guard before each start of $unit"
+  )
+  [ -z "$output" ] || echo "$output"
+  [ -n "$output" ] || systemctl -q is-active "$guard_unit" || change 'Start the guard' || true
+  [ -z "$dry_run" ] || return 0
+  systemctl enable -q --no-reload "$guard_unit"
+  systemctl daemon-reload
+  systemctl restart "$guard_unit" # it reads the scripts and their settings only once
+}
+
 configure_host_access() {
   local user mode keys key
   [ -z "$unit" ] || configure_sudo
@@ -168,6 +209,7 @@ main() {
   fi
   configure_passwords # before the roles, so that no generated password is ever lost
   configure_hba
+  [ -n "${LOGINS_ONLY-}" ] || configure_guard
   if [ -z "${NEW_STANDBY-}" ] && is_running; then
     [ -z "${ROLES_SQL-}" ] || [ -e "$data/standby.signal" ] || configure_roles
     [ -n "${LOGINS_ONLY-}" ] || configure_server

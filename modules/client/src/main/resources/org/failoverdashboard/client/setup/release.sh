@@ -154,6 +154,24 @@ release_linger() {
   [ -n "$dry_run" ] || rm "$(linger_marker)"
 }
 
+# A replaced primary keeps its fence, like one that an instance fenced.
+release_guard() {
+  local file drop_ins=(/etc/systemd/system/*.service.d/"$guard_unit.conf")
+  [[ -e $guard_unit_file || -e ${drop_ins[0]} ]] || return 0
+  if as_owner grep -qs 'failover-dashboard: nobody, guard' "$data/postgresql.auto.conf"; then
+    if [ -n "$(as_owner sed -n 2p "$state.guard" 2>/dev/null)" ]; then
+      stays "The fence, because another node may have replaced this primary ($data/postgresql.auto.conf)"
+    elif change "Lift the guard's fence"; then
+      bash /usr/local/bin/failover-host "$PORT" unfence >/dev/null
+    fi
+  fi
+  [[ -n $dry_run || ! -e $guard_unit_file ]] || systemctl disable -q --now --no-reload "$guard_unit"
+  remove root 'Remove the guard' "${drop_ins[@]}" "$guard_unit_file"
+  [ -z "$dry_run" ] || return 0
+  for file in "${drop_ins[@]}"; do rmdir "${file%/*}" 2>/dev/null || true; done
+  systemctl daemon-reload
+}
+
 release_host_access() {
   local others
   others=$(other_owners)
@@ -223,6 +241,7 @@ forget_peer() {
   has_block "$settings" server || return 0
   write_file "$settings" root '' "$(LINE="PEERS='$PEERS'" awk '/^PEERS=/ && !seen++ { $0 = ENVIRON["LINE"] } 1' "$settings")" \
     "Remove $SUBJECT from the peers"
+  [[ -n $dry_run || ! -e $guard_unit_file ]] || systemctl try-restart "$guard_unit"
 }
 
 main() {
@@ -240,6 +259,7 @@ main() {
     forget_peer
     return
   fi
+  release_guard
   remove_temporary_retention
   reset_setting wal_keep_size '[0-9]+B'
   reset_setting max_slot_wal_keep_size '[0-9]+B'

@@ -68,6 +68,11 @@ logout_removes_ipc() {
   esac
 }
 
+guard_unit=failover-guard-$PORT
+# shellcheck disable=SC2034 # for configure.sh and release.sh
+guard_unit_file=/etc/systemd/system/$guard_unit.service
+guard_drop_in() { echo "/etc/systemd/system/$unit.service.d/$guard_unit.conf"; }
+
 linger_file() { echo "/var/lib/systemd/linger/$owner"; }
 linger_marker() { echo "/etc/failover-host/$owner.linger"; } # exists if setup enabled lingering
 linger_removal() { echo "/etc/tmpfiles.d/failover-linger-$owner.conf"; }
