@@ -27,6 +27,13 @@ need_postgres() {
   need "$1" postgresql /usr/lib/postgresql/*/bin/pg_rewind
 }
 
+# need_pg_cron PURPOSE: installs the extension for the newest PostgreSQL.
+need_pg_cron() {
+  local version
+  version=$(basename -a /usr/lib/postgresql/* | sort -n | tail -n 1)
+  [ -e "/usr/lib/postgresql/$version/lib/pg_cron.so" ] || need "$1" "postgresql-$version-cron"
+}
+
 # need_hosts PURPOSE: installs what creates hosts in network namespaces.
 need_hosts() {
   [ "$(id -u)" = 0 ] || die "$1 creates network namespaces, which requires root. Run it as root on a test machine."
@@ -159,6 +166,7 @@ install_prerequisites() {
     rejoin)
       need_postgres "$purpose"
       need "$purpose" pgbackrest
+      need_pg_cron "$purpose"
       ;;
     host-safety)
       need_hosts "$purpose"

@@ -82,6 +82,12 @@ not_archived() {
   done 3<<<"${their_timelines%"$timeline $no_end"}" 4<<<"$own_timelines"
 }
 
+# The new primary may have archived the file already, and archive_command may refuse a duplicate.
+is_in_archive() { # FILE SECONDS
+  remove "$scratch/archived"
+  restore_segment "$1" "$scratch/archived" "$2" && cmp -s "$scratch/archived" "$DATA/pg_wal/$1"
+}
+
 # Archives the remaining WAL. Without it, earlier backups cannot be recovered past the failover.
 archive_rest() {
   local file files archive_command archive_until=$((SECONDS + ARCHIVE_SECONDS)) aside=$home/not-archived-$system failed=0
@@ -91,7 +97,8 @@ archive_rest() {
   read_control
   mapfile -t files < <(not_archived)
   for file in ${files[@]+"${files[@]}"}; do
-    if run_wal_command "$archive_command" "$file" "pg_wal/$file" $((archive_until - SECONDS)); then
+    if run_wal_command "$archive_command" "$file" "pg_wal/$file" $((archive_until - SECONDS)) ||
+      is_in_archive "$file" $((archive_until - SECONDS)); then
       as_postgres mv "$DATA/pg_wal/archive_status/$file".{ready,done}
       continue
     fi
@@ -104,7 +111,7 @@ archive_command, or discard the file by deleting its .ready file in pg_wal/archi
     failed=$((failed + 1))
   done
   [ ${#files[@]} = "$failed" ] || say "archived $((${#files[@]} - failed)) remaining WAL files"
-  [ "$failed" = 0 ] || say "could not archive $failed WAL files. They are missing from the archive and were saved in $aside"
+  [ "$failed" = 0 ] || say "could not archive $failed WAL files. Unless the new primary has archived them, they are missing from the archive. They were saved in $aside"
   [ "$failed" != 0 ] || confirm_archive
 }
 

@@ -258,4 +258,64 @@ lost_segment() {
   follows a
 }
 
+crash_with_lock_files() { # SED_SCRIPT
+  configure a "unix_socket_directories = '$here'"
+  control a restart
+  diverge
+  mkdir locks
+  cp a/postmaster.pid ".s.PGSQL.${ports[a]}.lock" locks
+  control a -m immediate stop
+  sed "$1" locks/postmaster.pid >a/postmaster.pid
+  sed "$1" "locks/.s.PGSQL.${ports[a]}.lock" >".s.PGSQL.${ports[a]}.lock"
+  joins_without_copy a
+}
+
+empty_lock_files() { crash_with_lock_files d; }
+reused_pid() { crash_with_lock_files "1s/.*/$(head -n 1 b/postmaster.pid)/"; }
+
+# The session waits for a program that ignores the signals of a fast shutdown.
+session_ignores_shutdown() {
+  diverge
+  run a "copy (select) to program 'trap \"\" TERM INT; touch $here/started; sleep 100'" 2>/dev/null &
+  eventually test -e started
+  SECONDS=0
+  joins_without_copy a
+  ((SECONDS < 60))
+  grep -q 'the shutdown is waiting for: .*COPY' output
+  archive_is_clean
+}
+
+# The launcher of pg_cron records each run, and the fence holds that commit.
+cron_job_on_fenced_primary() {
+  configure a "shared_preload_libraries = pg_cron" "cron.host = '127.0.0.1'"
+  control a restart
+  run a "create extension pg_cron; select cron.schedule('@reboot', 'select pg_sleep(100)')"
+  control a restart
+  eventually holds a "count(*) = 1 from cron.job_run_details where status = 'running'"
+  diverge
+  quiesce
+  run a 'select pg_reload_conf(), pg_sleep(0.5)'
+  run a "select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'pg_cron'"
+  eventually holds a "count(*) = 1 from pg_stat_activity where wait_event = 'SyncRep'"
+  SECONDS=0
+  joins_without_copy a
+  ((SECONDS < 60))
+  grep -q 'the shutdown is waiting for: .*pg_cron launcher' output
+}
+
+# The new primary has archived a pending segment, and archive_command refuses the duplicate.
+archived_by_successor() {
+  local segment
+  touch offline
+  insert a pending
+  segment=$(sql a 'select pg_walfile_name(pg_switch_wal())')
+  diverge
+  control a -m immediate stop
+  cp "b/pg_wal/$segment" archive
+  rm offline
+  configure a "archive_command = 'test ! -f $here/archive/%f && cp %p $here/archive/%f'"
+  joins_without_copy a
+  grep -q 'the WAL segments of timeline 1 before .* are archived' output
+}
+
 "$scenario"

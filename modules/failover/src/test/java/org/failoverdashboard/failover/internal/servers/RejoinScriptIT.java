@@ -160,7 +160,8 @@ class RejoinScriptIT {
         "archive_mode_always",
         "complete_switchover",
         "switchover_with_broken_stream",
-        "killed_during_shutdown"
+        "killed_during_shutdown",
+        "archived_by_successor"
       })
   void formerPrimaryArchivesOnlyWalBeforeTheFork(String scenario) throws Exception {
     runRewindScenario(scenario);
@@ -188,6 +189,18 @@ class RejoinScriptIT {
         "lost_segment"
       })
   void failedRewindLeadsToCopyOnlyIfProvedImpossible(String scenario) throws Exception {
+    runRewindScenario(scenario);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "empty_lock_files",
+        "reused_pid",
+        "session_ignores_shutdown",
+        "cron_job_on_fenced_primary"
+      })
+  void staleLockFilesAndStuckProcessesDoNotDelayRejoin(String scenario) throws Exception {
     runRewindScenario(scenario);
   }
 
