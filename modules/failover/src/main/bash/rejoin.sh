@@ -177,13 +177,22 @@ is_stopping() { grep -qs '^stopping' "$DATA/postmaster.pid"; }
 
 server_children() { { grep -lsE "^PPid:\s$(postmaster_pid)$" /proc/[0-9]*/status || true; } | cut -d / -f 3; }
 
-# Prints the titles of the server's processes, such as "archiver archiving 000000010000000000000007".
-server_processes() {
+# Prints the titles of the server's processes, such as "archiver archiving 000000010000000000000007". A process that
+# only rejects a connection has none.
+process_titles() {
   local process
   server_children | while read -r process; do
     { tr -d '\0' <"/proc/$process/cmdline"; } 2>/dev/null || true
     echo
-  done | sed -E 's/^postgres: ([^ ]*: )?//; s/ +$//; /^(logger|stats collector)?$/d' | paste -sd , | cut -c 1-300
+  done | sed -E '/^postgres: /!d; s/^postgres: ([^ ]*: )?//; s/ +$//; /^(logger|stats collector)?$/d'
+}
+
+server_processes() { process_titles | paste -sd , | cut -c 1-300; }
+
+# Prints the processes that must exit before the shutdown checkpoint can begin, such as sessions and background workers.
+checkpoint_blockers() {
+  is_stopping && [ "$(cluster_state)" != 'shutting down' ] || return 0
+  process_titles | grep -vE '^(checkpointer|archiver|io worker|walsender .* streaming )' || true
 }
 
 request_stop() {
@@ -191,10 +200,10 @@ request_stop() {
   if [ -n "$STOP" ]; then $STOP || true; else signal_server INT || true; fi
 }
 
-# Succeeds once the server has stopped, and fails if the shutdown hangs. After the shutdown checkpoint, the server waits
-# only for its archiver and its standbys, so a short time without progress is enough.
+# Succeeds once the server has stopped, and fails if the shutdown hangs. Only the shutdown checkpoint may take long.
+# Before and after it, the server waits for processes to exit, so a short time without progress is enough.
 await_shutdown() { # PID_OF_STOP_COMMAND
-  local started=$SECONDS polled=$SECONDS progressed=$SECONDS processes previous='' receiver_polls=0
+  local started=$SECONDS polled=$SECONDS progressed=$SECONDS processes previous='' receiver_polls=0 blockers count fewest=''
   while is_running; do
     sleep 0.05
     release_archiver || return
@@ -205,7 +214,15 @@ await_shutdown() { # PID_OF_STOP_COMMAND
     fi
     # A WAL receiver that is ahead of its upstream can ignore the shutdown until wal_receiver_timeout.
     if [[ $processes == *walreceiver* ]] && is_stopping && ((++receiver_polls > 4)); then return 1; fi
-    if [ "$processes" != "$previous" ] || ! read_control || ! is_shut_down; then previous=$processes progressed=$SECONDS; fi
+    if read_control && is_shut_down; then
+      [ "$processes" = "$previous" ] || previous=$processes progressed=$SECONDS
+    else
+      blockers=$(checkpoint_blockers) count=$(grep -c . <<<"$blockers" || true)
+      if ((count == 0)); then progressed=$SECONDS; elif ((count < ${fewest:-count + 1})); then fewest=$count progressed=$SECONDS; fi
+      # A worker with its own signal handler, such as that of pg_cron, keeps waiting for a commit that the fence holds.
+      if [[ $blockers =~ waiting\ for\ [0-9A-F]+/ ]] && ((SECONDS - progressed >= 2)) &&
+        is_fence "$(configured synchronous_standby_names)"; then return 1; fi
+    fi
     ((SECONDS - progressed < 15 && SECONDS - started < STOP_SECONDS)) || return 1
   done
 }
@@ -214,6 +231,28 @@ request_immediate_stop() {
   signal_server QUIT || true
   [ -z "$paused_archiver" ] || kill -QUIT "$paused_archiver" 2>/dev/null || true
   resume_archiver
+}
+
+# Processes of a killed postmaster can outlive it, and a server in a container has another PID than it has recorded.
+is_data_in_use() {
+  local file
+  while read -r file; do
+    [ ! "${file%stat}cwd" -ef "$DATA" ] || return 0
+  done < <(grep -lsE '^[0-9]+ \((postgres|postmaster)\) [^Z]' /proc/[0-9]*/stat)
+  return 1
+}
+
+# After a power failure, a lock file can be empty or name another process. PostgreSQL then refuses to start
+# (miscinit.c, CreateLockFile). The caller holds the script's lock.
+remove_stale_lock_files() {
+  local directory file
+  [ -e "$DATA/postmaster.pid" ] && ! is_running && ! is_data_in_use || return 0
+  while read -r directory; do
+    file=$directory/.s.PGSQL.$(configured port).lock
+    [[ $directory == /* && -e $file ]] || continue
+    if [[ ! -s $file || $(sed -n 2p "$file" 2>/dev/null) -ef $DATA ]]; then remove "$file" || true; fi
+  done < <(configured unix_socket_directories | tr -d '"' | tr , '\n')
+  remove "$DATA/postmaster.pid"
 }
 
 stop_server() {
@@ -231,7 +270,7 @@ postmaster $(postmaster_pid),$(server_processes). Check the disks and mounts of 
     done
   fi
   for ((deadline = SECONDS + STOP_SECONDS + 30; SECONDS < deadline; )); do
-    [ -d "/proc/$stopper" ] || return 0
+    [ -d "/proc/$stopper" ] || { remove_stale_lock_files; return; }
     sleep 0.05
   done
   die "the server has stopped, but '${STOP:-systemctl stop $systemd_unit}' does not return. Check for processes that it waits for."
@@ -1297,6 +1336,12 @@ not_archived() {
   done 3<<<"${their_timelines%"$timeline $no_end"}" 4<<<"$own_timelines"
 }
 
+# The new primary may have archived the file already, and archive_command may refuse a duplicate.
+is_in_archive() { # FILE SECONDS
+  remove "$scratch/archived"
+  restore_segment "$1" "$scratch/archived" "$2" && cmp -s "$scratch/archived" "$DATA/pg_wal/$1"
+}
+
 # Archives the remaining WAL. Without it, earlier backups cannot be recovered past the failover.
 archive_rest() {
   local file files archive_command archive_until=$((SECONDS + ARCHIVE_SECONDS)) aside=$home/not-archived-$system failed=0
@@ -1306,7 +1351,8 @@ archive_rest() {
   read_control
   mapfile -t files < <(not_archived)
   for file in ${files[@]+"${files[@]}"}; do
-    if run_wal_command "$archive_command" "$file" "pg_wal/$file" $((archive_until - SECONDS)); then
+    if run_wal_command "$archive_command" "$file" "pg_wal/$file" $((archive_until - SECONDS)) ||
+      is_in_archive "$file" $((archive_until - SECONDS)); then
       as_postgres mv "$DATA/pg_wal/archive_status/$file".{ready,done}
       continue
     fi
@@ -1319,7 +1365,7 @@ archive_command, or discard the file by deleting its .ready file in pg_wal/archi
     failed=$((failed + 1))
   done
   [ ${#files[@]} = "$failed" ] || say "archived $((${#files[@]} - failed)) remaining WAL files"
-  [ "$failed" = 0 ] || say "could not archive $failed WAL files. They are missing from the archive and were saved in $aside"
+  [ "$failed" = 0 ] || say "could not archive $failed WAL files. Unless the new primary has archived them, they are missing from the archive. They were saved in $aside"
   [ "$failed" != 0 ] || confirm_archive
 }
 
