@@ -318,4 +318,18 @@ archived_by_successor() {
   grep -q 'the WAL segments of timeline 1 before .* are archived' output
 }
 
+# The new primary has queued a segment of the old timeline, but cannot archive it.
+queued_by_successor() {
+  local segment
+  insert a shared
+  segment=$(sql a 'select pg_walfile_name(pg_switch_wal())')
+  archived a
+  touch offline
+  diverge
+  rm "b/pg_wal/archive_status/$segment.done"
+  echo backfill >"b/pg_wal/archive_status/$segment.ready"
+  joins_without_copy a
+  [[ -e a/pg_wal/archive_status/$segment.done && ! -s a/pg_wal/archive_status/$segment.done ]]
+}
+
 "$scenario"

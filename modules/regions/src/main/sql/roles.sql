@@ -59,9 +59,7 @@ DO $$ BEGIN
   END IF;
 END $$;
 
--- A standby whose replay is blocked by a session, such as pg_dump, can neither be promoted nor confirm the commits of a
--- new primary. This function terminates client sessions with an open transaction, including those of superusers. It
--- does nothing unless the server is a standby in a recovery conflict.
+-- Functions for the few steps that need a superuser.
 DO $do$ BEGIN
   IF to_regnamespace('failover_act') IS NULL THEN
     CREATE SCHEMA failover_act;
@@ -69,6 +67,10 @@ DO $do$ BEGIN
   IF NOT (SELECT rolsuper FROM pg_namespace JOIN pg_roles r ON r.oid = nspowner WHERE nspname = 'failover_act') THEN
     RAISE 'The schema failover_act is not owned by a superuser. Rename or drop it.';
   END IF;
+
+  -- A standby whose replay is blocked by a session, such as pg_dump, can neither be promoted nor confirm the commits of a
+  -- new primary. This function terminates client sessions with an open transaction, including those of superusers. It
+  -- does nothing unless the server is a standby in a recovery conflict.
   CREATE OR REPLACE FUNCTION failover_act.unblock_replay() RETURNS bigint
   LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT pg_stat_clear_snapshot();
@@ -79,9 +81,48 @@ DO $do$ BEGIN
       AND EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
         AND wait_event_type || '/' || wait_event ~ '^(IPC/RecoveryConflict|Lock/|BufferPin/|Buffer/BufferCleanup)')
   $$;
-  REVOKE ALL ON FUNCTION failover_act.unblock_replay() FROM PUBLIC;
+
+  -- A promoted standby does not archive the WAL that it received. This function queues such files for the archiver, or
+  -- runs the server's archive_command unless its restore_command delivers the same content. It ignores any name that is
+  -- not a file of an earlier timeline in pg_wal.
+  CREATE OR REPLACE FUNCTION failover_act.archive_wal(files text[], queue boolean) RETURNS void
+  LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+  DECLARE
+    file text;
+    script text := CASE WHEN queue THEN 'cd pg_wal/archive_status && rm -f %f.done && echo backfill >%f.ready' ELSE concat(
+      'trap "rm -f pg_wal/xlogtemp.backfill" EXIT; { (',
+      replace(replace(coalesce(nullif(current_setting('restore_command'), ''), 'false'), '%%', chr(1)), '%p', 'pg_wal/xlogtemp.backfill'),
+      chr(10), ') && cmp -s pg_wal/%f pg_wal/xlogtemp.backfill || (',
+      replace(replace(current_setting('archive_command'), '%%', chr(1)), '%p', 'pg_wal/%f'),
+      chr(10), '); } && echo backfill >pg_wal/archive_status/%f.done') END;
+  BEGIN
+    FOR file IN SELECT name FROM pg_ls_waldir()
+      WHERE name = ANY (files) AND name ~ '^[0-9A-F]{8}([0-9A-F]{16}|[.]history)$' AND current_setting('archive_mode') <> 'off'
+        AND name COLLATE "C" < left(pg_walfile_name(pg_current_wal_lsn()), 8) ORDER BY name COLLATE "C"
+    LOOP
+      BEGIN
+        EXECUTE format('COPY (SELECT WHERE false) TO PROGRAM %L', replace(replace(script, '%f', file), chr(1), '%'));
+      EXCEPTION WHEN external_routine_exception THEN
+        RAISE WARNING 'Archiving % failed. Check whether the archive already has it.', file;
+      END;
+    END LOOP;
+    IF queue THEN PERFORM pg_switch_wal(); END IF;
+  END $$;
+
+  -- Fails unless the WAL disk has this much free space. Standbys retain unarchived WAL only while it does.
+  CREATE OR REPLACE FUNCTION failover_act.require_wal_space(kilobytes bigint) RETURNS void
+  LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$ BEGIN
+    EXECUTE format('COPY (SELECT WHERE false) TO PROGRAM %L',
+      'test $(df -Pk pg_wal/ | awk ''NR == 2 { print $4 }'') -gt ' || kilobytes);
+  END $$;
+
+  REVOKE ALL ON FUNCTION failover_act.unblock_replay(), failover_act.archive_wal(text[], boolean),
+    failover_act.require_wal_space(bigint) FROM PUBLIC;
   GRANT USAGE ON SCHEMA failover_act TO failover_act;
-  GRANT EXECUTE ON FUNCTION failover_act.unblock_replay() TO failover_act;
+  GRANT EXECUTE ON FUNCTION failover_act.unblock_replay(), failover_act.archive_wal(text[], boolean),
+    failover_act.require_wal_space(bigint) TO failover_act;
+  -- Archives the start of a new timeline, so that a restore does not follow the former primary.
+  GRANT EXECUTE ON FUNCTION pg_switch_wal() TO failover_act;
 END $do$;
 
 -- Privileges that are not granted, and the consequences:

@@ -40,7 +40,7 @@ final class ArchiveAlerts {
               REJOIN_TIME,
               "WAL from before a promotion may be missing from the archive",
               "the WAL is archived, or a user dismisses the gap",
-              "Run the SQL from the cluster page before the primary removes the WAL. If it is already gone, take a new full backup and dismiss the gap.",
+              "Check that archiving works, and run the SQL from the cluster page before the primary removes the WAL. If it is already gone, take a new full backup and dismiss the gap.",
               matchFindings("archive-gap-permanent", "archive-gap")));
 
   private ArchiveAlerts() {}

@@ -45,6 +45,9 @@ BEGIN
   IF to_regrole('failover_act') IS NULL AND to_regprocedure('failover_act.unblock_replay()') IS NOT NULL THEN
     BEGIN
       DROP FUNCTION failover_act.unblock_replay();
+      IF to_regprocedure('failover_act.require_wal_space(bigint)') IS NOT NULL THEN
+        DROP FUNCTION failover_act.archive_wal(text[], boolean), failover_act.require_wal_space(bigint);
+      END IF;
       DROP SCHEMA failover_act;
       report := report || 'change: Drop the schema failover_act'::text;
     EXCEPTION WHEN dependent_objects_still_exist THEN

@@ -3,6 +3,7 @@ package org.failoverdashboard.core.archive;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
@@ -46,6 +47,35 @@ public record ArchiveGapRules(
         Stream.concat(remainingGaps(knownGaps).stream(), newGaps.stream()).toList(),
         newGaps,
         knownGaps.stream().filter(gap -> narrowGap(gap).isEmpty()).toList());
+  }
+
+  /**
+   * Returns what the primary should archive now. A former primary that still archives gets one
+   * sample interval first, because a file that is already in the archive can block its archiver.
+   */
+  public List<ArchiveGap> toBackfill(Result result) {
+    boolean formerPrimaryArchives =
+        others.stream().anyMatch(server -> server.isArchiving() && server.position() != null);
+    return result.open().stream()
+        .filter(gap -> !(formerPrimaryArchives && result.found().contains(gap)))
+        .flatMap(gap -> gap.repairable().stream())
+        .toList();
+  }
+
+  /**
+   * Returns the first segment of the primary's timeline, unless it is known to be archived. Until
+   * the archive has it, a restore follows whatever a former primary has archived past the fork.
+   */
+  public Optional<String> unarchivedFirstSegment(@Nullable ArchivePosition previous) {
+    ArchivePosition current = primary.position();
+    if (current == null || !primary.isArchiving()) {
+      return Optional.empty();
+    }
+    int parent = previous == null ? current.timeline() : previous.timeline();
+    return forkSegments(parent, current.timeline()).values().stream()
+        .reduce((_, last) -> last)
+        .filter(segment -> segment >= current.segment())
+        .map(segment -> primary.names().name(current.timeline(), segment));
   }
 
   private List<ArchiveGap> remainingGaps(List<ArchiveGap> gaps) {

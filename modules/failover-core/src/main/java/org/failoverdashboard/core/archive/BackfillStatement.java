@@ -2,10 +2,13 @@ package org.failoverdashboard.core.archive;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import org.failoverdashboard.common.postgres.Sql;
 
 /**
  * Builds the SQL with which a superuser archives a gap from the current primary. COPY runs its
- * program in the data directory and with the server's environment, as the archiver does.
+ * program in the data directory and with the server's environment, as the archiver does. {@code
+ * failover_act.archive_wal} in roles.sql does the same for other roles.
  *
  * <p>PostgreSQL creates empty status files and ignores their content. These statements write a word
  * into them, so the size of a .done file shows that its WAL file was archived from here.
@@ -14,8 +17,8 @@ public final class BackfillStatement {
   private static final String WAL_FILES_SQL =
       """
       SELECT name FROM pg_ls_waldir()
-        WHERE {condition}
-        AND name || '.done' NOT IN (SELECT name FROM pg_ls_archive_statusdir() WHERE size > 0)
+        WHERE ({condition})
+        AND name NOT IN (SELECT regexp_replace(name, '[.](ready|done)$', '') FROM pg_ls_archive_statusdir() WHERE size > 0)
         ORDER BY name\
       """;
 
@@ -27,18 +30,21 @@ public final class BackfillStatement {
       SELECT pg_switch_wal()\
       """;
 
+  /** The former primary may have archived a file already, which restore_command can prove. */
   private static final String ARCHIVE_COMMAND_SQL =
       """
-      DO $$ DECLARE file text; command text; BEGIN
-      FOR file IN {files}
+      DO $$ DECLARE file text; script text := concat(
+        'trap "rm -f pg_wal/xlogtemp.backfill" EXIT; { (',
+        replace(replace(coalesce(nullif(current_setting('restore_command'), ''), 'false'), '%%', chr(1)), '%p', 'pg_wal/xlogtemp.backfill'),
+        chr(10), ') && cmp -s pg_wal/%f pg_wal/xlogtemp.backfill || (',
+        replace(replace(current_setting('archive_command'), '%%', chr(1)), '%p', 'pg_wal/%f'),
+        chr(10), '); } && echo backfill >pg_wal/archive_status/%f.done');
+      BEGIN FOR file IN {files}
       LOOP
-        command := replace(current_setting('archive_command'), '%%', chr(1));
-        command := replace(replace(replace(command, '%p', 'pg_wal/%f'), '%f', file), chr(1), '%');
         BEGIN
-          EXECUTE format('COPY (SELECT WHERE false) TO PROGRAM %L',
-            format(E'(%s\\n) && echo backfill >pg_wal/archive_status/%s.done', command, file));
+          EXECUTE format('COPY (SELECT WHERE false) TO PROGRAM %L', replace(replace(script, '%f', file), chr(1), '%'));
         EXCEPTION WHEN external_routine_exception THEN
-          RAISE WARNING 'archive_command failed for %. Check whether the archive already has it.', file;
+          RAISE WARNING 'Archiving % failed. Check whether the archive already has it.', file;
         END;
       END LOOP; END $$\
       """;
@@ -46,6 +52,17 @@ public final class BackfillStatement {
   private BackfillStatement() {}
 
   public static String of(ArchiveGap gap) {
+    return statement(gap.method(), pendingFiles(gap));
+  }
+
+  public static String forFiles(BackfillMethod method, List<String> files) {
+    String condition =
+        files.stream().map(Sql::literal).collect(Collectors.joining(", ", "name IN (", ")"));
+    return statement(method, WAL_FILES_SQL.replace("{condition}", condition));
+  }
+
+  /** Returns the query for the gap's files that the server has, and has not archived or queued. */
+  public static String pendingFiles(ArchiveGap gap) {
     List<String> conditions = new ArrayList<>();
     if (gap.start().segment() < gap.end()) {
       conditions.add(
@@ -55,8 +72,11 @@ public final class BackfillStatement {
     if (gap.start().historyPending()) {
       conditions.add("name = '" + WalFileNames.history(gap.start().timeline()) + "'");
     }
-    return (gap.method() == BackfillMethod.QUEUE ? QUEUE_FILES_SQL : ARCHIVE_COMMAND_SQL)
-        .replace("{files}", WAL_FILES_SQL)
-        .replace("{condition}", "(" + String.join(" OR ", conditions) + ")");
+    return WAL_FILES_SQL.replace("{condition}", String.join(" OR ", conditions));
+  }
+
+  private static String statement(BackfillMethod method, String filesQuery) {
+    return (method == BackfillMethod.QUEUE ? QUEUE_FILES_SQL : ARCHIVE_COMMAND_SQL)
+        .replace("{files}", filesQuery);
   }
 }

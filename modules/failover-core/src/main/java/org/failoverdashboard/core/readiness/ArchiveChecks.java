@@ -58,7 +58,7 @@ final class ArchiveChecks {
               "WAL from before a promotion may be missing from the archive, and the primary still has it",
               context -> findGaps(context, ArchiveGap::repairable, BackfillStatement::of),
               "The WAL archive may lack {name}, which point-in-time recovery across the promotion needs. {node} still has this WAL.",
-              "Run this SQL as a superuser on {node} before a checkpoint removes the WAL. The finding ends when the WAL is archived.",
+              "Failover Dashboard archives it if its role has the functions of roles.sql. If the finding stays, run this SQL as a superuser on {node}. Dismiss the gap if the archive already has the files.",
               "{value}"));
 
   private ArchiveChecks() {}

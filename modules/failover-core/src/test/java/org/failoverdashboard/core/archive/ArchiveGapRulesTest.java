@@ -112,6 +112,31 @@ class ArchiveGapRulesTest {
     assertThat(second.closed()).isEqualTo(first.found());
   }
 
+  @Test
+  void formerPrimaryThatStillArchivesGetsOneIntervalBeforeTheBackfill() {
+    ArchiveGapRules.Result first = rules().apply(PREVIOUS_POSITION, List.of());
+    assertThat(rules().toBackfill(first)).isEqualTo(first.found());
+    otherArchivers =
+        List.of(
+            new ArchiverState(
+                "old", "1", NAMES, method, false, PREVIOUS_POSITION, "", Map.of(), Set.of()));
+    assertThat(rules().toBackfill(first)).isEmpty();
+    assertThat(rules().toBackfill(rules().apply(first.position(), first.open()))).hasSize(1);
+  }
+
+  @Test
+  void namesFirstSegmentOfTimelineUntilItIsArchived() {
+    assertThat(rules().unarchivedFirstSegment(PREVIOUS_POSITION)).isEmpty();
+    history = TimelineHistory.parse(2, "1 0/9000100");
+    assertThat(rules().unarchivedFirstSegment(null)).contains(NAMES.name(2, 9));
+    history = null;
+    oldestSegments = Map.of(2, 9L);
+    assertThat(rules().unarchivedFirstSegment(PREVIOUS_POSITION)).contains(NAMES.name(2, 9));
+    assertThat(rules().unarchivedFirstSegment(rules().primary().position())).isEmpty();
+    method = BackfillMethod.NONE;
+    assertThat(rules().unarchivedFirstSegment(PREVIOUS_POSITION)).isEmpty();
+  }
+
   private ArchiverState standbyArchiver(String node) {
     return new ArchiverState(
         node, "1", NAMES, method, false, null, NAMES.name(1, 7), Map.of(), Set.of());

@@ -2,7 +2,9 @@ package org.failoverdashboard.core.readiness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Optional;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
@@ -41,10 +43,42 @@ class WalRetentionRulesTest {
     if (alterSystemValue != null) {
       servers.addFact("alpha", Kind.WAL_KEEP_ENTRY, alterSystemValue, "auto", "");
     }
-    Policy policy = Policy.DEFAULT.with(PolicyField.WAL_RETENTION_BYTES, policyBytes);
 
-    assertThat(WalRetentionRules.change(policy, servers.ownership().servers().getFirst()))
+    assertThat(WalRetentionRules.change(policyBytes, servers.ownership().servers().getFirst()))
         .isEqualTo(Optional.ofNullable(statement));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1000,      ,    5, 1000",
+    "1000,      ,    6, 2000",
+    "1000,      ,   30, 8000",
+    "1000,      ,   90, 10000",
+    "1000, 8000B,  101, 1000",
+    "1000, 8000B,    3, 8000",
+    "1000, 8000B,    2, 1000",
+    "1000, 1000TB,   3, 1000",
+    "1000,   1GB,   30, 1000",
+    "   0,      ,   30, 0"
+  })
+  void retainsUnarchivedWalUpToTheSlotLimit(
+      long policyBytes, @Nullable String alterSystemValue, long backlogSegments, long bytes) {
+    Answers servers = new Answers(TestCluster.healthy()).set("alpha", "wal_segment_size", "100");
+    if (alterSystemValue != null) {
+      servers.addFact("alpha", Kind.WAL_KEEP_ENTRY, alterSystemValue, "auto", "");
+    }
+    Policy policy =
+        Policy.DEFAULT
+            .with(PolicyField.WAL_RETENTION_BYTES, policyBytes)
+            .with(PolicyField.SLOT_LIMIT_BYTES, 10_000L);
+
+    assertThat(
+            WalRetentionRules.desiredBytes(
+                policy,
+                servers.ownership().servers().getFirst(),
+                new Lsn(20_050),
+                List.of(200L, 200 - backlogSegments)))
+        .isEqualTo(bytes);
   }
 
   @Test

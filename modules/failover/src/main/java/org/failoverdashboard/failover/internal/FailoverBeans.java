@@ -269,6 +269,7 @@ final class FailoverBeans {
     snapshots.useReadiness(readiness::cached);
     readiness.includeDependents(dependents::of);
     readiness.includeArchiveGaps(archiveGaps::gaps);
+    readiness.includeUnarchivedSegments(archiveGaps::unarchivedSegments);
     readiness.includeNodeViews(
         cluster -> views.cluster(cluster.name()).map(ClusterView::nodes).orElse(List.of()));
     readiness.includeSafeguards(cluster -> safeguards.get().expected(cluster));

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.events.Actor;
@@ -73,6 +74,7 @@ public final class ArchiveGapStore implements ArchiveGapService {
   private final Actor instanceActor;
   private final Time time;
   private volatile Map<ClusterId, List<ArchiveGap>> cachedGaps = Map.of();
+  private volatile Map<ClusterId, ArchivePosition> cachedPositions = Map.of();
 
   @Inject
   public ArchiveGapStore(
@@ -93,7 +95,22 @@ public final class ArchiveGapStore implements ArchiveGapService {
     return cachedGaps.getOrDefault(cluster, List.of());
   }
 
+  /** Returns the first segment of each range that the servers should retain, without blocking. */
+  public List<Long> unarchivedSegments(ClusterId cluster) {
+    return Stream.concat(
+            Stream.ofNullable(cachedPositions.get(cluster)),
+            gaps(cluster).stream().flatMap(gap -> gap.repairable().stream()).map(ArchiveGap::start))
+        .map(ArchivePosition::segment)
+        .toList();
+  }
+
+  /** Reads the positions first, because a new timeline turns a position into a gap. */
   public void refresh() throws SQLException {
+    Map<ClusterId, ArchivePosition> positionsByCluster = new HashMap<>();
+    Sql.each(
+        dataSource,
+        "select * from archive_position",
+        row -> positionsByCluster.put(clusterId(row), parsePosition(row)));
     Map<ClusterId, List<ArchiveGap>> gapsByCluster = new HashMap<>();
     Sql.each(
         dataSource,
@@ -103,27 +120,27 @@ public final class ArchiveGapStore implements ArchiveGapService {
                 .computeIfAbsent(clusterId(row), _ -> new ArrayList<>())
                 .add(parseGap(row)));
     cachedGaps = gapsByCluster;
+    cachedPositions = positionsByCluster;
   }
 
-  Map<ClusterId, ArchivePosition> positions() throws SQLException {
-    Map<ClusterId, ArchivePosition> positionsByCluster = new HashMap<>();
-    Sql.each(
-        dataSource,
-        "select * from archive_position",
-        row -> positionsByCluster.put(clusterId(row), parsePosition(row)));
-    return positionsByCluster;
+  /** Returns the positions as of the last {@link #refresh}. */
+  Map<ClusterId, ArchivePosition> positions() {
+    return cachedPositions;
   }
 
   void deletePosition(ClusterId cluster) throws SQLException {
     Sql.update(dataSource, DELETE_POSITION_SQL, cluster.value());
   }
 
-  void update(Cluster cluster, ArchiveGapRules rules) throws SQLException {
-    Transactions.call(dataSource, connection -> update(connection, cluster, rules))
-        .forEach(emitter::publish);
+  ArchiveGapRules.Result update(Cluster cluster, ArchiveGapRules rules) throws SQLException {
+    Update update = Transactions.call(dataSource, connection -> update(connection, cluster, rules));
+    update.events().forEach(emitter::publish);
+    return update.result();
   }
 
-  private List<DomainEvent> update(Connection connection, Cluster cluster, ArchiveGapRules rules)
+  private record Update(ArchiveGapRules.Result result, List<DomainEvent> events) {}
+
+  private Update update(Connection connection, Cluster cluster, ArchiveGapRules rules)
       throws SQLException {
     UUID clusterId = cluster.id().value();
     List<ArchiveGap> storedGaps = lockGaps(connection, clusterId);
@@ -144,7 +161,7 @@ public final class ArchiveGapStore implements ArchiveGapService {
     for (ArchiveGap gap : result.found()) {
       String advice =
           gap.unrepairable().isEmpty()
-              ? "The cluster page has the SQL that archives this WAL from %s"
+              ? "%s still has this WAL and can archive it"
               : "%s cannot archive all of this WAL, so take a new full backup";
       changeEvents.add(
           recordEvent(
@@ -168,7 +185,7 @@ public final class ArchiveGapStore implements ArchiveGapService {
               instanceActor,
               "the WAL archive now has " + gap.files()));
     }
-    return changeEvents;
+    return new Update(result, changeEvents);
   }
 
   @Override

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Samples the archiver of each primary on the leader instance, and applies {@link ArchiveGapRules}.
  * It reacts to a new timeline, whatever promoted the server. It uses its own threads and
- * connections, and pauses during a failover.
+ * connections, and pauses during a failover. {@link ArchiveRepairer} acts on the result.
  */
 @SingletonBean
 public final class ArchiveMonitor {
@@ -50,6 +50,7 @@ public final class ArchiveMonitor {
   private record Attempt(int timeline, long nanos) {}
 
   private final ArchiveGapStore store;
+  private final ArchiveRepairer repairer;
   private final NodeConnections connections;
   private final MonitoringService monitoring;
   private final ReadinessMonitor readiness;
@@ -68,6 +69,7 @@ public final class ArchiveMonitor {
   @Inject
   public ArchiveMonitor(
       ArchiveGapStore store,
+      ArchiveRepairer repairer,
       NodeConnections connections,
       MonitoringService monitoring,
       ReadinessMonitor readiness,
@@ -78,6 +80,7 @@ public final class ArchiveMonitor {
       ThreadFactory threads,
       Time time) {
     this.store = store;
+    this.repairer = repairer;
     this.connections = connections;
     this.monitoring = monitoring;
     this.readiness = readiness;
@@ -162,18 +165,43 @@ public final class ArchiveMonitor {
     // Former primaries come first, because a rejoin is about to stop them.
     List<ArchiverState> formerPrimaries = readFormerPrimaries(observations, previous);
     ArchiverState state = readArchiverState(primary.node());
+    ArchiveConfirmation confirmation = confirmations.get(id);
+    ArchiveGapRules rules =
+        new ArchiveGapRules(state, primary.history(), formerPrimaries, confirmation);
+    ArchiveGapRules.Result result;
     storeSemaphore.acquire();
     try {
-      ArchiveConfirmation confirmation = confirmations.get(id);
-      store.update(
-          observations.cluster(),
-          new ArchiveGapRules(state, primary.history(), formerPrimaries, confirmation));
+      result = store.update(observations.cluster(), rules);
       if (confirmation != null) {
         confirmations.remove(id, confirmation);
       }
     } finally {
       storeSemaphore.release();
     }
+    if (mayRepair(id, primary.node())) {
+      Cluster cluster = observations.cluster();
+      rules
+          .unarchivedFirstSegment(previous)
+          .ifPresent(segment -> repairer.completeSegment(cluster, primary.node(), segment));
+      repairer.startBackfill(
+          cluster, primary.node(), rules.toBackfill(result), () -> lastAttempts.remove(id));
+    }
+  }
+
+  /** A server that has been replaced in the meantime must not archive more. */
+  private boolean mayRepair(ClusterId id, Node primary) {
+    return leadership.leading()
+        && readiness.cached(id).isOurs()
+        && !primary.maintenance()
+        && monitoring
+            .cluster(id)
+            .filter(observed ->
+                (observed.diagnosis().kind().acceptsWrites()
+                        || observed.diagnosis().kind() == Diagnosis.Kind.COMMITS_STALLED)
+                    && !observed.observations().cluster().paused()
+                    && primary.id().equals(observed.observations().cluster().primary())
+                    && !snapshots.snapshot(observed).circumstances().failoverRunning())
+            .isPresent();
   }
 
   private List<ArchiverState> readFormerPrimaries(

@@ -23,6 +23,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.time.RoundRobinBatcher;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.ClientProblem;
@@ -61,6 +62,7 @@ import org.failoverdashboard.failover.internal.servers.VirtualThreadExecutor;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.monitoring.api.views.ReplayBacklog;
@@ -126,6 +128,8 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   private final Map<ClusterId, HostFacts> checkedHosts = new ConcurrentHashMap<>();
 
   private volatile Function<ClusterId, List<ArchiveGap>> archiveGaps = _ -> List.of();
+
+  private volatile Function<ClusterId, List<Long>> unarchivedSegments = _ -> List.of();
 
   /** The archive gaps that the last check of each cluster included. */
   private final Map<ClusterId, List<ArchiveGap>> checkedGaps = new ConcurrentHashMap<>();
@@ -409,10 +413,21 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     }
     List<ServerInspection> servers =
         ownership(clusterId(observed)).map(OwnershipResolver::idleServers).orElse(List.of());
+    Lsn position =
+        observed
+            .observations()
+            .primary()
+            .flatMap(NodeObservations::lastKnown)
+            .map(it -> it.position())
+            .orElse(Lsn.ZERO);
     boolean settingsChanged =
         leadership.leading()
             && !isSingleNode(observed)
-            && walRetention.apply(observed.observations().cluster(), servers);
+            && walRetention.apply(
+                observed.observations().cluster(),
+                servers,
+                position,
+                unarchivedSegments.apply(clusterId(observed)));
     return inspector.testAlterSystem(servers, maxAge) || settingsChanged;
   }
 
@@ -466,6 +481,11 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   /** Sets the source of archive gaps, which must not block. */
   public void includeArchiveGaps(Function<ClusterId, List<ArchiveGap>> source) {
     archiveGaps = source;
+  }
+
+  /** Sets the source of the segments from which WAL is retained, which must not block. */
+  public void includeUnarchivedSegments(Function<ClusterId, List<Long>> source) {
+    unarchivedSegments = source;
   }
 
   /** Sets the source of each cluster's expected safeguards, which must not block. */

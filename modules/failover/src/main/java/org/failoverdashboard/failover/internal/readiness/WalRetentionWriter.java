@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.postgres.AlterSystem;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.readiness.ServerInspection;
 import org.failoverdashboard.core.readiness.WalRetentionRules;
@@ -39,13 +40,28 @@ final class WalRetentionWriter {
     this.actor = actor;
   }
 
-  /** Returns whether a server was changed. The next readiness check retries a failure. */
-  boolean apply(Cluster cluster, List<ServerInspection> servers) {
+  /**
+   * Returns whether a server was changed. The next readiness check retries a failure.
+   *
+   * @param position the primary's WAL position
+   * @param unarchivedSegments the first segment of each range that the archive may lack
+   */
+  boolean apply(
+      Cluster cluster,
+      List<ServerInspection> servers,
+      Lsn position,
+      List<Long> unarchivedSegments) {
     boolean settingsChanged = false;
     for (ServerInspection server : servers) {
-      Optional<String> statement = WalRetentionRules.change(cluster.policy(), server);
+      long currentBytes = WalRetentionRules.currentBytes(cluster.policy(), server);
+      long bytes =
+          WalRetentionRules.desiredBytes(cluster.policy(), server, position, unarchivedSegments);
+      if (bytes > currentBytes && !hasRoom(server.node(), bytes)) {
+        bytes = currentBytes;
+      }
+      Optional<String> statement = WalRetentionRules.change(bytes, server);
       if (statement.isPresent()) {
-        settingsChanged |= executeOnNode(cluster, server.node(), statement.get());
+        settingsChanged |= executeOnNode(cluster, server.node(), statement.get(), bytes);
       } else {
         unconfirmedStatements.remove(server.node().id());
       }
@@ -53,7 +69,21 @@ final class WalRetentionWriter {
     return settingsChanged;
   }
 
-  private boolean executeOnNode(Cluster cluster, Node node, String statement) {
+  private boolean hasRoom(Node node, long bytes) {
+    try {
+      return connections.withNewConnection(
+          node, QUERY_TIMEOUT, session -> WalSpaceCheck.hasRoom(session, bytes));
+    } catch (SQLException error) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "Cannot check the free space for WAL on {0}: {1}",
+          node.name(),
+          Sql.errorSummary(error));
+      return false;
+    }
+  }
+
+  private boolean executeOnNode(Cluster cluster, Node node, String statement, long bytes) {
     try {
       connections.withNewConnection(
           node,
@@ -78,7 +108,9 @@ final class WalRetentionWriter {
         "node.wal_retention_changed",
         actor,
         null,
-        "the policy's WAL retention was applied to " + node.name() + ": " + statement,
+        bytes > cluster.policy().walRetentionBytes()
+            ? node.name() + " retains more WAL, because the archive may lack it: " + statement
+            : "the policy's WAL retention was applied to " + node.name() + ": " + statement,
         Map.of("node", node.name()));
     return true;
   }

@@ -161,7 +161,8 @@ class RejoinScriptIT {
         "complete_switchover",
         "switchover_with_broken_stream",
         "killed_during_shutdown",
-        "archived_by_successor"
+        "archived_by_successor",
+        "queued_by_successor"
       })
   void formerPrimaryArchivesOnlyWalBeforeTheFork(String scenario) throws Exception {
     runRewindScenario(scenario);

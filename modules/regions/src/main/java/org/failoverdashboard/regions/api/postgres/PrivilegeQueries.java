@@ -36,17 +36,8 @@ public final class PrivilegeQueries {
   /** The privilege to terminate superuser sessions, which only superusers have. */
   public static final String END_SUPERUSER_SESSIONS = "end-sessions-of-superusers";
 
-  /**
-   * Whether the user can call {@code failover_act.unblock_replay()} of roles.sql. A function of
-   * that name that an ordinary user could have created must never run.
-   */
-  public static final String CAN_UNBLOCK_REPLAY_SQL =
-      """
-      exists (select from pg_proc p join pg_namespace n on n.oid = pronamespace
-        where nspname = 'failover_act' and proname = 'unblock_replay' and pronargs = 0
-          and array[proowner, nspowner] <@ array(select oid from pg_roles where rolsuper)
-          and has_schema_privilege(n.oid, 'usage') and has_function_privilege(p.oid, 'execute'))\
-      """;
+  /** Whether the user can call {@code failover_act.unblock_replay()} of roles.sql. */
+  public static final String CAN_UNBLOCK_REPLAY_SQL = canCall("unblock_replay");
 
   /** The id prefix of privileges to change a parameter. */
   private static final String SET_PREFIX = "set-";
@@ -137,6 +128,20 @@ public final class PrivilegeQueries {
               "to make standbys request a reply from an unresponsive primary"));
 
   private PrivilegeQueries() {}
+
+  /**
+   * Returns the condition that the user can call a function of roles.sql. A function of that name
+   * that an ordinary user could have created must never run.
+   */
+  public static String canCall(String function) {
+    return """
+    coalesce((select bool_and(array[proowner, nspowner] <@ array(select oid from pg_roles where rolsuper)
+        and has_schema_privilege(n.oid, 'usage') and has_function_privilege(p.oid, 'execute'))
+      from pg_proc p join pg_namespace n on n.oid = pronamespace
+      where nspname = 'failover_act' and proname = '%s'), false)\
+    """
+        .formatted(function);
+  }
 
   private static PrivilegeDefinition settingPrivilege(String name, String purpose) {
     return new PrivilegeDefinition(
