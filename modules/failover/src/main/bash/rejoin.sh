@@ -499,9 +499,10 @@ configure_standby() {
   edit_settings standby_settings
   clear_recovery_targets
   # pg_rewind also copies the primary's .ready files. After a promotion this server would archive that WAL again, and an
-  # archive_command that refuses to overwrite would fail forever (manual, 25.3.1).
+  # archive_command that refuses to overwrite would fail forever (manual, 25.3.1). The .done file must be empty, because
+  # Failover Dashboard takes any content as proof that the WAL file was archived.
   [ "$(configured archive_mode)" = always ] || for file in "$DATA"/pg_wal/archive_status/*.ready; do
-    ! is_there "$file" || as_postgres mv "$file" "${file%.ready}.done"
+    ! is_there "$file" || { as_postgres touch "${file%.ready}.done" && remove "$file"; }
   done
 }
 
