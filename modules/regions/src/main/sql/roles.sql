@@ -90,11 +90,11 @@ DO $do$ BEGIN
   DECLARE
     file text;
     script text := CASE WHEN queue THEN 'cd pg_wal/archive_status && rm -f %f.done && echo backfill >%f.ready' ELSE concat(
-      'trap "rm -f pg_wal/xlogtemp.backfill" EXIT; { (',
+      'trap "rm -f pg_wal/xlogtemp.backfill" EXIT; ( (',
       replace(replace(coalesce(nullif(current_setting('restore_command'), ''), 'false'), '%%', chr(1)), '%p', 'pg_wal/xlogtemp.backfill'),
       chr(10), ') && cmp -s pg_wal/%f pg_wal/xlogtemp.backfill || (',
       replace(replace(current_setting('archive_command'), '%%', chr(1)), '%p', 'pg_wal/%f'),
-      chr(10), '); } && echo backfill >pg_wal/archive_status/%f.done') END;
+      chr(10), ') ) && echo backfill >pg_wal/archive_status/%f.done') END;
   BEGIN
     FOR file IN SELECT name FROM pg_ls_waldir()
       WHERE name = ANY (files) AND name ~ '^[0-9A-F]{8}([0-9A-F]{16}|[.]history)$' AND current_setting('archive_mode') <> 'off'

@@ -34,11 +34,11 @@ public final class BackfillStatement {
   private static final String ARCHIVE_COMMAND_SQL =
       """
       DO $$ DECLARE file text; script text := concat(
-        'trap "rm -f pg_wal/xlogtemp.backfill" EXIT; { (',
+        'trap "rm -f pg_wal/xlogtemp.backfill" EXIT; ( (',
         replace(replace(coalesce(nullif(current_setting('restore_command'), ''), 'false'), '%%', chr(1)), '%p', 'pg_wal/xlogtemp.backfill'),
         chr(10), ') && cmp -s pg_wal/%f pg_wal/xlogtemp.backfill || (',
         replace(replace(current_setting('archive_command'), '%%', chr(1)), '%p', 'pg_wal/%f'),
-        chr(10), '); } && echo backfill >pg_wal/archive_status/%f.done');
+        chr(10), ') ) && echo backfill >pg_wal/archive_status/%f.done');
       BEGIN FOR file IN {files}
       LOOP
         BEGIN
