@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.supervise;
 
+import org.failoverdashboard.core.domain.RuleTable;
 import java.util.UUID;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
@@ -49,6 +50,7 @@ final class FailoverStarter {
         ReadinessRules.permitted(decision, preflightChecks.recent(observed));
     boolean quiescedElsewhere =
         permittedDecision.outcome() == DecisionOutcome.RELEASE
+            && !permittedDecision.rule().equals(RuleTable.GUARD_FENCE_RULE)
             && !preflightChecks.isOwnedHere(cluster)
             && !primaryReconciler.wasRolledBack(cluster);
     return quiescedElsewhere
