@@ -41,6 +41,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.inventory.Suspension;
+import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
@@ -70,6 +71,7 @@ public final class TestCluster {
   private boolean approvalRequired;
   private @Nullable String primary = "alpha";
   private String standbyNames = "ANY 1 (alpha, beta, gamma)";
+  private @Nullable SynchronousQuorum quorum;
   private String synchronousCommit = "on";
   private FailureResponse onWritesStalled = FailureResponse.ALERT;
   private boolean diskFull;
@@ -706,7 +708,13 @@ public final class TestCluster {
         paused,
         pausedBy,
         List.of(),
-        1);
+        1)
+        .withLatest(quorum);
+  }
+
+  public TestCluster withQuorum(SynchronousQuorum recorded) {
+    quorum = recorded;
+    return this;
   }
 
   /** Adds an earlier observation in which the standbys had confirmed all WAL. */

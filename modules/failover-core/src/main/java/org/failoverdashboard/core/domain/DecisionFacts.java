@@ -3,9 +3,11 @@ package org.failoverdashboard.core.domain;
 import static java.util.Comparator.naturalOrder;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.DecisionContext;
 import org.failoverdashboard.core.api.DecisionSnapshot;
@@ -26,6 +28,7 @@ import org.failoverdashboard.monitoring.api.observations.SuccessorDetector;
 import org.failoverdashboard.monitoring.api.observations.TimelineProof;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
@@ -120,27 +123,89 @@ public record DecisionFacts(
                 .withDrawbacks(snapshot.drawbacks()));
   }
 
+  /** A recent change of the settings is complete once the standbys have all earlier commits. */
   private static PreFailoverTopology observedTopology(
       DecisionSnapshot snapshot, NodeId primary, ServerState state) {
+    Cluster cluster = snapshot.cluster();
+    Lsn seenAt = Objects.requireNonNullElse(state.waitsSince(), Lsn.ZERO);
+    SynchronousQuorum.Applied applied =
+        ManagedQuorumRules.appliedChange(cluster, state).orElse(null);
+    if (applied != null) {
+      String names = ManagedStandbyNames.of(applied.standbys());
+      PreFailoverTopology changed =
+          topology(
+              snapshot,
+              primary,
+              state,
+              commitConfig(snapshot, state, names, state.synchronousCommit()));
+      if (quorumHasReached(snapshot, changed, applied.position().max(seenAt))) {
+        return changed;
+      }
+    }
+    PreFailoverTopology observed =
+        topology(
+            snapshot,
+            primary,
+            state,
+            ManagedQuorumRules.guaranteedConfig(
+                cluster,
+                state,
+                commitConfig(
+                    snapshot, state, state.synchronousStandbyNames(), state.synchronousCommit())));
+    return state.waitsSince() == null || quorumHasReached(snapshot, observed, seenAt)
+        ? observed
+        : topology(
+            snapshot,
+            primary,
+            state,
+            ManagedQuorumRules.guaranteedConfig(cluster, state, commitConfig(snapshot, state)));
+  }
+
+  /** Whether as many synchronous standbys hold the WAL up to there as must confirm a commit. */
+  private static boolean quorumHasReached(
+      DecisionSnapshot snapshot, PreFailoverTopology topology, Lsn position) {
+    SynchronousStandbys synchronous = SynchronousStandbys.of(topology);
+    return standbyPositions(snapshot).stream()
+            .filter(it -> synchronous.isSynchronous(it.node()))
+            .filter(it -> it.timeline() == topology.timeline())
+            .filter(it -> it.history().counts() && !it.hasDiverged())
+            .filter(it -> it.position().compareTo(position) >= 0)
+            .count()
+        >= Math.max(1, synchronous.needed());
+  }
+
+  private static PreFailoverTopology topology(
+      DecisionSnapshot snapshot,
+      NodeId primary,
+      ServerState state,
+      SynchronousCommitConfig config) {
     return new PreFailoverTopology(
         snapshot.cluster(),
         primary,
         state.systemIdentifier(),
         state.position(),
         state.timeline(),
-        ManagedQuorumRules.guaranteedConfig(
-            snapshot.cluster(), state, commitConfig(snapshot, state)),
+        config,
         mayLive(snapshot.observations(), snapshot.diagnosis()),
         snapshot.circumstances().order());
   }
 
   /** Returns the synchronous commit settings that a node in this state has as the primary. */
   static SynchronousCommitConfig commitConfig(DecisionSnapshot snapshot, ServerState state) {
-    return new SynchronousCommitConfig(
+    return commitConfig(
+        snapshot,
+        state,
         state.synchronousStandbyNames(),
         state.waitsSince() == null
             ? state.synchronousCommit()
-            : SynchronousCommitConfig.RECENTLY_CHANGED,
+            : SynchronousCommitConfig.RECENTLY_CHANGED);
+  }
+
+  private static SynchronousCommitConfig commitConfig(
+      DecisionSnapshot snapshot, ServerState state, String standbyNames, String level) {
+    return new SynchronousCommitConfig(
+        standbyNames,
+        level,
         state.senders().stream().map(ServerState.Sender::name).toList(),
         snapshot.observations().nodes().stream()
             .collect(Collectors.toMap(node -> node.node().id(), NodeObservations::receiverName)),

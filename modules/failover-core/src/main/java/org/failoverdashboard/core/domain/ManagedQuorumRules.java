@@ -17,9 +17,9 @@ import org.failoverdashboard.regions.api.postgres.SynchronousListRule;
 /**
  * The rules of managed synchronous replication, as pure functions.
  *
- * <p>Every change has three steps, and {@link SynchronousQuorum}'s invariant holds after each:
- * record the old and the new standbys together, change the primary, and record the new standbys
- * alone once one of them has all earlier commits.
+ * <p>Every change has four steps, and {@link SynchronousQuorum}'s invariant holds after each: record
+ * the old and the new standbys together, change the primary, record the position of that change,
+ * and record the new standbys alone once one of them has all earlier commits.
  */
 public final class ManagedQuorumRules {
   private ManagedQuorumRules() {}
@@ -127,6 +127,35 @@ public final class ManagedQuorumRules {
   }
 
   /**
+   * Returns the record that follows {@link #beforeChange}, for the same arguments.
+   *
+   * @param changedAt a position after every commit that an earlier setting acknowledged
+   */
+  public static SynchronousQuorum applied(
+      Cluster cluster, ServerState primary, String target, Lsn changedAt) {
+    SynchronousQuorum before = beforeChange(cluster, primary, target);
+    return new SynchronousQuorum(
+        before.revision() + 1,
+        before.primary(),
+        before.timeline(),
+        before.standbys(),
+        false,
+        new SynchronousQuorum.Applied(parseNames(target), changedAt));
+  }
+
+  /** Returns the recorded change, unless a later probe of the primary shows another list. */
+  public static Optional<SynchronousQuorum.Applied> appliedChange(
+      Cluster cluster, ServerState primary) {
+    String setting = primary.synchronousStandbyNames();
+    return recorded(cluster, primary)
+        .map(SynchronousQuorum::applied)
+        .filter(_ -> setting.isBlank() || ManagedStandbyNames.isManaged(setting))
+        .filter(it ->
+            it.standbys().equals(parseNames(setting))
+                || primary.position().compareTo(it.position()) <= 0);
+  }
+
+  /**
    * Returns the record that completes a change, once a listed standby has all earlier commits.
    *
    * @param changedAt a position after every commit that an earlier setting acknowledged
@@ -138,7 +167,7 @@ public final class ManagedQuorumRules {
         primary.synchronousSenders().stream()
             .anyMatch(
                 it -> listedNames.contains(it.name()) && it.flushed().compareTo(changedAt) >= 0);
-    // A failover is refused until the probes have also seen the standbys catch up.
+    // The probes must also have seen the standbys catch up.
     return caughtUp && primary.waitsSince() == null
         ? Optional.of(nextQuorum(cluster, primary, listedNames, true))
         : Optional.empty();

@@ -36,9 +36,6 @@ import org.jspecify.annotations.Nullable;
 final class SynchronousStandbyManager {
   private static final Duration PROBE_TIMEOUT = Duration.ofMillis(400);
 
-  /** A setting that the primary has applied under that revision of the record. */
-  private record Applied(long revision, String names, Lsn position) {}
-
   @FunctionalInterface
   private interface Change {
     void run() throws NodeOperationException, InterruptedException;
@@ -80,7 +77,6 @@ final class SynchronousStandbyManager {
   private final ReplayWaitDetector replayWaits = new ReplayWaitDetector();
   private final StandbyListHysteresis hysteresis = new StandbyListHysteresis();
   private final Map<NodeId, Worker> workers = new HashMap<>();
-  private volatile @Nullable Applied applied;
 
   SynchronousStandbyManager(SupervisorContext context, PreflightChecks preflight) {
     this.context = context;
@@ -132,13 +128,12 @@ final class SynchronousStandbyManager {
       }
       return false;
     }
-    Applied lastApplied = applied;
-    if (lastApplied != null
-        && lastApplied.revision() == cluster.quorumRevision()
-        && lastApplied.names().equals(target)
-        && target.equals(current)
-        && ManagedQuorumRules.recorded(cluster, state).isPresent()) {
-      ManagedQuorumRules.afterChange(cluster, state, lastApplied.position())
+    SynchronousQuorum.Applied applied =
+        ManagedQuorumRules.appliedChange(cluster, state).orElse(null);
+    if (applied != null
+        && ManagedStandbyNames.of(applied.standbys()).equals(target)
+        && target.equals(current)) {
+      ManagedQuorumRules.afterChange(cluster, state, applied.position())
           .ifPresent(quorum ->
               start(observed, primary.node(), () -> recordQuorum(context, cluster, quorum, token)));
     } else {
@@ -232,8 +227,6 @@ final class SynchronousStandbyManager {
       Cluster cluster, Node primary, ServerState state, String target, long token)
       throws NodeOperationException, InterruptedException {
     Optional<Lsn> appliedLsn = changePrimary(context, cluster, state, target, token);
-    applied =
-        appliedLsn.map(it -> new Applied(cluster.quorumRevision() + 1, target, it)).orElse(null);
     String previousNames = state.synchronousStandbyNames();
     if (!target.equals(previousNames)) {
       context
@@ -251,6 +244,11 @@ final class SynchronousStandbyManager {
                   target,
                   "instead_of",
                   previousNames));
+    }
+    if (appliedLsn.isPresent()) {
+      SynchronousQuorum quorum =
+          ManagedQuorumRules.applied(cluster, state, target, appliedLsn.get());
+      recordQuorum(context, cluster, quorum, token);
     }
     context.monitors().probeNow(cluster.id(), List.of(primary), PROBE_TIMEOUT);
     if (appliedLsn.isEmpty() && !target.isBlank()) {

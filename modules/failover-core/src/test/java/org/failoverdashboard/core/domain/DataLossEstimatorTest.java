@@ -399,6 +399,14 @@ class DataLossEstimatorTest {
   }
 
   @Test
+  void recentChangeLosesNothingOnceAStandbyHasReachedIt() {
+    cluster.standbyNames("").writes("alpha", 900).standbyNames("ANY 1 (beta, gamma)");
+    cluster.writes("alpha", 1000).streams("beta", 1000).streams("gamma", 500).refuses("alpha");
+
+    assertThat(DecisionFacts.of(cluster.snapshot()).loss()).isInstanceOf(DataLoss.Unwaited.class);
+  }
+
+  @Test
   void zeroLossPolicyRefusesUnknownLoss() {
     DataLoss unknownLoss = new DataLoss.AtRisk(0, "replication is asynchronous");
 

@@ -8,10 +8,13 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ManagedQuorumRulesTest {
   private final TestCluster cluster = TestCluster.healthy();
@@ -26,6 +29,26 @@ class ManagedQuorumRulesTest {
 
     cluster.sendsWithLag("alpha", 1300, "beta", 1250);
     assertThat(afterChangeAt(1100)).map(SynchronousQuorum::standbys).contains(List.of("beta"));
+  }
+
+  /** The primary committed alone until the change, and failed before the next probe. */
+  @ParameterizedTest
+  @CsvSource({"1099, true", "1100, false"})
+  void failoverDuringAChangeNeedsAStandbyAtItsPosition(long position, boolean atRisk) {
+    cluster.standbyNames("").writes("alpha", 1000);
+    cluster.withQuorum(
+        new SynchronousQuorum(
+            2,
+            cluster.node("alpha").id(),
+            1,
+            List.of(),
+            false,
+            new SynchronousQuorum.Applied(List.of("beta"), new Lsn(1100))));
+    cluster.streams("beta", position).streams("gamma", 1000).refuses("alpha");
+
+    assertThat(Optional.ofNullable(DecisionFacts.of(cluster.snapshot()).loss()))
+        .map(DataLoss::isAtRisk)
+        .contains(atRisk);
   }
 
   @Test

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -112,6 +113,16 @@ public class ClusterEntity {
 
   @Column(name = "quorum_settled", insertable = false, updatable = false)
   private boolean quorumSettled;
+
+  @Column(name = "quorum_applied_revision", insertable = false, updatable = false)
+  private long quorumAppliedRevision;
+
+  @Column(name = "quorum_applied_standbys", insertable = false, updatable = false)
+  @JdbcTypeCode(SqlTypes.ARRAY)
+  private List<String> quorumAppliedStandbys = List.of();
+
+  @Column(name = "quorum_applied_position", insertable = false, updatable = false)
+  private long quorumAppliedPosition;
 
   @OneToMany(mappedBy = "cluster", cascade = CascadeType.ALL, orphanRemoval = true)
   private List<NodeEntity> nodes = new ArrayList<>();
@@ -224,7 +235,11 @@ public class ClusterEntity {
                 quorumPrimary == null ? null : new NodeId(quorumPrimary),
                 quorumTimeline,
                 quorumStandbys,
-                quorumSettled));
+                quorumSettled,
+                quorumAppliedRevision != quorumRevision || quorumAppliedStandbys.isEmpty()
+                    ? null
+                    : new SynchronousQuorum.Applied(
+                        quorumAppliedStandbys, new Lsn(quorumAppliedPosition))));
   }
 
   static String toColumn(Policy policy) {

@@ -20,6 +20,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.SqlErrors;
 import org.failoverdashboard.fixtures.FixedInventory;
@@ -194,7 +195,8 @@ final class StoredInventory extends FixedInventory {
             connection.prepareStatement(
                 "select id, name, policy, term, primary_node, paused, version, patroni, client_routing,"
                     + " cloudnativepg, quorum_revision, quorum_primary, quorum_timeline,"
-                    + " quorum_standbys, quorum_settled from cluster");
+                    + " quorum_standbys, quorum_settled, quorum_applied_revision,"
+                    + " quorum_applied_standbys, quorum_applied_position from cluster");
         ResultSet row = statement.executeQuery()) {
       List<Cluster> loadedClusters = new ArrayList<>();
       while (row.next()) {
@@ -231,12 +233,18 @@ final class StoredInventory extends FixedInventory {
 
   private static SynchronousQuorum readQuorum(ResultSet row) throws SQLException {
     UUID primary = row.getObject("quorum_primary", UUID.class);
+    List<String> applied = List.of((String[]) row.getArray("quorum_applied_standbys").getArray());
     return new SynchronousQuorum(
         row.getLong("quorum_revision"),
         primary == null ? null : new NodeId(primary),
         row.getInt("quorum_timeline"),
         List.of((String[]) row.getArray("quorum_standbys").getArray()),
-        row.getBoolean("quorum_settled"));
+        row.getBoolean("quorum_settled"),
+        applied.isEmpty()
+                || row.getLong("quorum_applied_revision") != row.getLong("quorum_revision")
+            ? null
+            : new SynchronousQuorum.Applied(
+                applied, new Lsn(row.getLong("quorum_applied_position"))));
   }
 
   private List<Node> loadNodes(Connection connection, UUID cluster) throws SQLException {

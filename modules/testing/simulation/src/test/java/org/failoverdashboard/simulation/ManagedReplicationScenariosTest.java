@@ -18,6 +18,8 @@ import org.failoverdashboard.simulation.world.FinalState;
 import org.failoverdashboard.simulation.world.InstanceHost;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every scenario also fails if an acknowledged commit is lost or two nodes acknowledge commits. */
 final class ManagedReplicationScenariosTest {
@@ -239,6 +241,34 @@ final class ManagedReplicationScenariosTest {
       assertThat(stage.primary()).isEqualTo("orders-1");
       assertThat(FinalState.of(stage.simulationRun)).isEqualTo(FinalState.HEALTHY);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {6, 50})
+  void failsOverJustAfterLostStandbyLeftSynchronousList(int millis) {
+    try (Stage stage = stage(BLOCK, 1, "eu", "us", "ap")) {
+      powerOff(stage, 3);
+      killPrimaryAfterChange(stage, standbyNames(2), millis);
+      assertThat(stage.primary()).isEqualTo("orders-2");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {6, 50})
+  void failsOverJustAfterOnlyStandbyWasListedAgain(int millis) {
+    try (Stage stage = stage(CONTINUE, 1, "eu", "us")) {
+      stage.killAndRestart(2, 9);
+      stage.run(8);
+      killPrimaryAfterChange(stage, standbyNames(2), millis);
+      assertThat(stage.primary()).isEqualTo("orders-2");
+    }
+  }
+
+  private static void killPrimaryAfterChange(Stage stage, String setting, int millis) {
+    stage.runUntil("the list changes", () -> synchronousSetting(stage, 1).equals(setting));
+    stage.runMillis(millis);
+    stage.injectFault(1, "killed:", stage.server(1)::kill);
+    stage.run(12);
   }
 
   @Test

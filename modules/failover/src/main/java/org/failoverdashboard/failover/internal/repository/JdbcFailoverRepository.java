@@ -16,6 +16,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
@@ -147,7 +148,8 @@ public final class JdbcFailoverRepository
       LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           update cluster set quorum_revision = ?, quorum_primary = ?, quorum_timeline = ?,
-            quorum_standbys = ?::text[], quorum_settled = ?
+            quorum_standbys = ?::text[], quorum_settled = ?, quorum_applied_revision = ?,
+            quorum_applied_standbys = ?::text[], quorum_applied_position = ?
           """
           + CLUSTER_UNCHANGED_CLAUSE
           + "and quorum_revision < ?";
@@ -312,6 +314,9 @@ public final class JdbcFailoverRepository
           termConflictMessage(cluster));
       return;
     }
+    SynchronousQuorum.Applied applied =
+        Objects.requireNonNullElse(
+            quorum.applied(), new SynchronousQuorum.Applied(List.of(), Lsn.ZERO));
     int updatedRows =
         updateInTerm(
             cluster,
@@ -322,6 +327,9 @@ public final class JdbcFailoverRepository
             quorum.timeline(),
             quorum.standbys().toArray(String[]::new),
             quorum.settled(),
+            quorum.revision(),
+            applied.standbys().toArray(String[]::new),
+            applied.position().bytes(),
             id,
             cluster.term(),
             primary,

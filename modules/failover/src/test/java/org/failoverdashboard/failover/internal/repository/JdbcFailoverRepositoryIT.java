@@ -66,7 +66,9 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   void quorumChangesAndFailoversExcludeEachOther() throws Exception {
     control.execute(
         "update cluster set version = 0, primary_node = '" + oldPrimary.id().value() + "'");
-    SynchronousQuorum quorum = new SynchronousQuorum(1, oldPrimary.id(), 1, List.of("heir"), true);
+    SynchronousQuorum.Applied applied = new SynchronousQuorum.Applied(List.of("heir"), new Lsn(8));
+    SynchronousQuorum quorum =
+        new SynchronousQuorum(1, oldPrimary.id(), 1, List.of("heir"), false, applied);
     assertRefused(() -> repository(second).recordQuorum(cluster(), quorum, first.token()));
     repository(first).recordQuorum(cluster(), quorum, first.token());
     repository(first).recordQuorum(cluster(), null, first.token());

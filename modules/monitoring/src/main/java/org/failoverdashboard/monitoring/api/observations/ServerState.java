@@ -255,7 +255,7 @@ public record ServerState(
     boolean settingChanged =
         before == null
             || before.inRecovery
-            || !synchronousStandbyNames.equals(before.synchronousStandbyNames)
+            || !coversStandbysOf(before)
             || !synchronousCommit.equals(before.synchronousCommit);
     boolean fenced =
         ManagedStandbyNames.isFence(synchronousStandbyNames)
@@ -263,6 +263,18 @@ public record ServerState(
     Lsn previousLsn = before == null ? null : before.waitsSince;
     Lsn syncStartLsn = settingChanged && !fenced ? position : previousLsn;
     return syncStartLsn == null || areCommitsConfirmedUpTo(syncStartLsn) ? null : syncStartLsn;
+  }
+
+  /** A list that only gains standbys still names enough of those that hold each earlier commit. */
+  private boolean coversStandbysOf(ServerState before) {
+    if (synchronousStandbyNames.equals(before.synchronousStandbyNames)) {
+      return true;
+    }
+    SynchronousSetting earlier = SynchronousSetting.of(before.synchronousStandbyNames);
+    SynchronousSetting current = SynchronousSetting.of(synchronousStandbyNames);
+    return current.needed() == earlier.needed()
+        && !earlier.anyReceiver()
+        && current.names().containsAll(earlier.names());
   }
 
   private boolean areCommitsConfirmedUpTo(Lsn end) {

@@ -240,6 +240,22 @@ class ObservationsTest {
   }
 
   @Test
+  void addingAStandbyDoesNotCountAsSettingChangeButRemovingOneDoes() {
+    ObservationScenario scenario =
+        ObservationScenario.withNodes("eu", "us", "ap")
+            .responds(
+                "eu",
+                synchronousPrimary("0/1000", "ANY 1 (us)", senderWithFlushLsn("us", "0/1000")));
+
+    scenario.responds("eu", synchronousPrimary("0/2000", "ANY 1 (us, ap)"));
+    assertThat(scenario.observations("eu").lastKnown().map(ServerState::waitsSince)).isEmpty();
+
+    scenario.responds("eu", synchronousPrimary("0/3000", "ANY 1 (us)"));
+    assertThat(scenario.observations("eu").lastKnown().map(ServerState::waitsSince))
+        .contains(Lsn.parse("0/3000"));
+  }
+
+  @Test
   void fencingAndUnfencingDoNotCountAsSettingChange() {
     String names = "ANY 1 (us, ap)";
     ObservationScenario lateScenario =

@@ -1,6 +1,7 @@
 package org.failoverdashboard.regions.api.inventory;
 
 import java.util.List;
+import org.failoverdashboard.common.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +15,34 @@ import org.jspecify.annotations.Nullable;
  * @param primary the node that the record describes; null once its list is no longer managed
  * @param standbys sorted node names; empty if a commit may exist only on the primary
  * @param settled whether the primary lists exactly these standbys and no change is in progress
+ * @param applied null unless the primary has applied the change that is in progress
  */
 public record SynchronousQuorum(
-    long revision, @Nullable NodeId primary, int timeline, List<String> standbys, boolean settled) {
+    long revision,
+    @Nullable NodeId primary,
+    int timeline,
+    List<String> standbys,
+    boolean settled,
+    @Nullable Applied applied) {
+  /**
+   * The primary's new list. Every acknowledged commit precedes the position, or is on one of these
+   * standbys.
+   */
+  public record Applied(List<String> standbys, Lsn position) {
+    public Applied {
+      standbys = standbys.stream().distinct().sorted().toList();
+    }
+  }
+
+  public SynchronousQuorum(
+      long revision,
+      @Nullable NodeId primary,
+      int timeline,
+      List<String> standbys,
+      boolean settled) {
+    this(revision, primary, timeline, standbys, settled, null);
+  }
+
   public SynchronousQuorum {
     standbys = standbys.stream().distinct().sorted().toList();
   }
