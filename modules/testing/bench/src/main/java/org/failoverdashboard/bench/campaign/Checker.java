@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -72,7 +73,10 @@ final class Checker {
   }
 
   private final Evidence evidence;
+
+  /** Omits those that reached their timeout, because they prove no working primary. */
   private final List<Write> commits;
+
   private final List<Gap> gaps;
   private final Map<Writer, Long> firstCommitTimes = new HashMap<>();
 
@@ -80,7 +84,7 @@ final class Checker {
     this.evidence = evidence;
     commits =
         evidence.writes().stream()
-            .filter(Write::acknowledged)
+            .filter(write -> write.acknowledged() && !write.reachedTimeout())
             .sorted(Comparator.comparing(Write::end))
             .toList();
     commits.forEach(commit -> firstCommitTimes.putIfAbsent(Writer.of(commit), commit.end()));
@@ -103,6 +107,7 @@ final class Checker {
   private Stream<String> counterexamples(Claim claim) {
     return switch (claim) {
       case NO_DATA_LOST -> lostRows();
+      case LOSS_REPORTED -> unreportedLosses();
       case ONE_WRITER -> secondWriters();
       case HEALTHY -> healthyWithoutCommits();
       case WRITES_WORK -> writesWorkWithoutCommits();
@@ -128,12 +133,56 @@ final class Checker {
   private Stream<String> lostRows() {
     List<Write> lost =
         evidence.outcome().missing().stream()
-            .filter(write -> !isReportedLoss(write) && !precedesFencing(write))
+            .filter(write ->
+                !write.reachedTimeout() && !isReportedLoss(write) && !precedesFencing(write))
             .toList();
     return lost.stream()
         .map(write ->
             "the primary lacks %d acknowledged rows; %s acknowledged the first at %s"
                 .formatted(lost.size(), write.node(), Timeline.time(write.end())));
+  }
+
+  /** Every lost row needs a review, even if no failover could have kept it. */
+  private Stream<String> unreportedLosses() {
+    return evidence.outcome().missing().stream()
+        .flatMap(write ->
+            whyUnreported(write).stream()
+                .map(reason ->
+                    "a row that %s acknowledged at %s is lost, but %s"
+                        .formatted(write.node(), Timeline.time(write.end()), reason)));
+  }
+
+  private Optional<String> whyUnreported(Write write) {
+    Incident incident =
+        evidence.incidents().stream()
+            .filter(it -> !it.newPrimary().isEmpty())
+            // No incident names a node that was promoted and then passed over.
+            .min(
+                Comparator.comparing((Incident it) -> !it.oldPrimary().equals(write.node()))
+                    .thenComparing(it -> Math.abs(it.start() - write.end())))
+            .orElse(null);
+    if (incident == null || incident.lossless() || !incident.lossReported()) {
+      return Optional.of("no incident asks for a review");
+    }
+    // Only the WAL report can show what a server acknowledged after it started again.
+    boolean restarted =
+        evidence.faults().stream()
+            .anyMatch(fault ->
+                fault.kind().leavesHostIntact()
+                    && fault.hosts().contains(write.node())
+                    && fault.overlaps(incident.start(), incident.start())
+                    && fault.start() < write.start());
+    return evidence.notifications().stream()
+        .filter(alert -> alert.at() > incident.start() && deniesLoss(alert, incident))
+        .filter(_ -> !restarted)
+        .findFirst()
+        .map(alert -> "%s said at %s: %s".formatted(alert.kind(), Timeline.time(alert.at()), alert.summary()));
+  }
+
+  /** The alert of another failover names other nodes. */
+  private static boolean deniesLoss(Notification alert, Incident incident) {
+    return alert.summary().contains(incident.newPrimary() + " replaced " + incident.oldPrimary())
+        && alert.summary().matches(".*no data (was )?lost.*");
   }
 
   private boolean isReportedLoss(Write write) {
@@ -151,7 +200,8 @@ final class Checker {
    */
   private boolean precedesFencing(Write write) {
     return isAsynchronous()
-        && (write.route() == Route.DIRECT || write.route() == Route.RELOADED_SESSION)
+        && write.route() != Route.NEW_CONNECTION
+        && write.route() != Route.OPEN_SESSION
         && isBySecondWriter(write)
         && (evidence.faults().stream()
                 .anyMatch(fault -> fault.overlaps(write.start() - 20_000, write.start()))

@@ -76,12 +76,21 @@ final class Claims {
     return statuses.stream().filter(status -> status.at() >= time).toList();
   }
 
-  /** Empty if the cluster is reported as healthy. */
+  /** Empty if the cluster is reported as healthy, and every incident states its data loss. */
   String problem() {
     JsonNode status = installation.get(path("status"));
-    return state(status).equals("HEALTHY")
-        ? ""
-        : "the product reports " + state(status) + ": " + describe(status);
+    if (!state(status).equals("HEALTHY")) {
+      return "the product reports " + state(status) + ": " + describe(status);
+    }
+    boolean unverified =
+        installation
+            .get("/api/v1/incidents?limit=100")
+            .path("items")
+            .valueStream()
+            .anyMatch(it ->
+                it.path("cluster").asText().equals(cluster)
+                    && it.path("loss_unverified").asBoolean());
+    return unverified ? "an incident still awaits the former primary's WAL" : "";
   }
 
   /**
@@ -128,6 +137,7 @@ final class Claims {
                 it.path("old_primary").asText(""),
                 it.path("new_primary").asText(""),
                 it.path("loss_excluded").asBoolean(),
+                it.path("loss_unreviewed").asBoolean(),
                 outageMillis(it)))
         .toList();
   }

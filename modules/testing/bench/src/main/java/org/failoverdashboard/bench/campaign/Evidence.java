@@ -36,7 +36,15 @@ record Evidence(
     /** An open session that was requested before the latest reload of HAProxy. */
     RELOADED_SESSION,
     /** To any node that accepts writes, also an isolated one. */
-    DIRECT
+    DIRECT,
+    /** Like {@link #OPEN_SESSION}, with a query timeout. */
+    TIMEOUT_SESSION,
+    /** Like {@link #DIRECT}, with a query timeout. */
+    TIMEOUT_DIRECT;
+
+    boolean hasQueryTimeout() {
+      return this == TIMEOUT_SESSION || this == TIMEOUT_DIRECT;
+    }
   }
 
   record Fault(FaultKind kind, List<String> hosts, long start, long end) {
@@ -103,6 +111,12 @@ record Evidence(
     boolean acknowledged() {
       return !node.isEmpty();
     }
+
+    /** Such a commit succeeds without a standby, because the timeout cancels its wait. */
+    boolean reachedTimeout() {
+      return route.hasQueryTimeout()
+          && end - start >= RecordingClients.QUERY_TIMEOUT_SECONDS * 1_000L;
+    }
   }
 
   /** A query through the read port. */
@@ -113,6 +127,7 @@ record Evidence(
 
   /**
    * @param newPrimary empty without a promotion
+   * @param lossReported whether it asks for a review of its data loss
    * @param outageMillis negative if none is reported
    */
   record Incident(
@@ -121,6 +136,7 @@ record Evidence(
       String oldPrimary,
       String newPrimary,
       boolean lossless,
+      boolean lossReported,
       long outageMillis) {}
 
   /**

@@ -1,6 +1,8 @@
 package org.failoverdashboard.bench.campaign;
 
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +22,10 @@ import org.failoverdashboard.common.postgres.Sql;
 /** The clients whose results the checker trusts. */
 final class RecordingClients {
   static final long INTERVAL_MILLIS = 400;
+  static final int QUERY_TIMEOUT_SECONDS = 2;
+
+  private static final String INSERT_SQL =
+      "insert into ledger values (?) returning current_setting('cluster_name'), left(pg_walfile_name(pg_current_wal_insert_lsn()), 8)";
 
   private final Workers workers;
   private final AtomicLong lastId = new AtomicLong();
@@ -60,15 +66,13 @@ final class RecordingClients {
                             : Route.RELOADED_SESSION));
           });
     }
+    workers.repeatInSession(
+        Workers.url(haproxy, port, "app", 10),
+        500,
+        connection -> write(connection, Route.TIMEOUT_SESSION));
     for (Host node : servers.nodes()) {
-      workers.repeatInSession(
-          Workers.url(node, 5432, "app", 10),
-          150,
-          connection -> {
-            if (!Sql.one(connection, "show transaction_read_only", row -> row.getBoolean(1))) {
-              write(connection, Route.DIRECT);
-            }
-          });
+      writeDirectly(node, Route.DIRECT, 150);
+      writeDirectly(node, Route.TIMEOUT_DIRECT, 500);
     }
     workers.repeat(
         1_500,
@@ -85,25 +89,29 @@ final class RecordingClients {
         });
   }
 
+  private void writeDirectly(Host node, Route route, long pauseMillis) {
+    workers.repeatInSession(
+        Workers.url(node, 5432, "app", 10),
+        pauseMillis,
+        connection -> {
+          if (!Sql.one(connection, "show transaction_read_only", row -> row.getBoolean(1))) {
+            write(connection, route);
+          }
+        });
+  }
+
   private void write(Connection connection, Route route) throws SQLException {
     long id = lastId.incrementAndGet();
     long start = workers.now();
     writes.put(id, new Write(id, route, start, Evidence.OPEN, "", 0));
-    try {
-      writes.put(
-          id,
-          Sql.one(
-              connection,
-              "insert into ledger values (?) returning current_setting('cluster_name'), left(pg_walfile_name(pg_current_wal_insert_lsn()), 8)",
-              row ->
-                  new Write(
-                      id,
-                      route,
-                      start,
-                      workers.now(),
-                      row.getString(1),
-                      Integer.parseInt(row.getString(2), 16)),
-              id));
+    try (PreparedStatement insert = connection.prepareStatement(INSERT_SQL)) {
+      insert.setQueryTimeout(route.hasQueryTimeout() ? QUERY_TIMEOUT_SECONDS : 0);
+      insert.setLong(1, id);
+      try (ResultSet row = insert.executeQuery()) {
+        row.next();
+        int timeline = Integer.parseInt(row.getString(2), 16);
+        writes.put(id, new Write(id, route, start, workers.now(), row.getString(1), timeline));
+      }
     } catch (SQLException failure) {
       writes.put(id, new Write(id, route, start, workers.now(), "", 0));
       throw failure;

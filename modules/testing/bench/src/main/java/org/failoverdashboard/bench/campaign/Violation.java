@@ -4,6 +4,7 @@ package org.failoverdashboard.bench.campaign;
 record Violation(Claim claim, String detail) {
   enum Claim {
     NO_DATA_LOST,
+    LOSS_REPORTED,
     ONE_WRITER,
     HEALTHY,
     WRITES_WORK,

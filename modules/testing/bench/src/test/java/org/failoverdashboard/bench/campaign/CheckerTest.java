@@ -72,7 +72,54 @@ final class CheckerTest {
     durability = Durability.ASYNC;
     assertThat(violations()).isEmpty();
     incident = incident(true, 5_000);
-    assertThat(violations()).containsExactly(Claim.NO_DATA_LOST);
+    assertThat(violations()).containsExactly(Claim.NO_DATA_LOST, Claim.LOSS_REPORTED);
+  }
+
+  @Test
+  void rowWhoseWaitWasCanceledMayBeLostButMustBeReported() {
+    loseTimeoutWrite(20_000, 22_000);
+    assertThat(violations()).containsExactly(Claim.LOSS_REPORTED);
+    incident = new Incident("FAILOVER", 10_000, "a", "b", false, false, 5_000);
+    assertThat(violations()).containsExactly(Claim.LOSS_REPORTED);
+    incident = incident(false, 5_000);
+    assertThat(violations()).isEmpty();
+  }
+
+  @Test
+  void rowThatWasAcknowledgedBeforeItsTimeoutMustSurvive() {
+    loseTimeoutWrite(20_000, 20_100);
+    incident = incident(false, 5_000);
+    assertThat(violations()).containsExactly(Claim.NO_DATA_LOST, Claim.ONE_WRITER);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ISOLATION, no data lost, true",
+    "ISOLATION, data loss not yet ruled out, false",
+    "CRASH, no data lost, false"
+  })
+  void notificationMayDenyALossOnlyBeforeAStoppedPrimaryRestarts(
+      FaultKind kind, String statement, boolean violated) {
+    faults.set(0, new Fault(kind, List.of("a"), 10_000, 18_000));
+    loseTimeoutWrite(20_000, 22_000);
+    incident = incident(false, 5_000);
+    String summary = "b replaced a as primary: 5 s without writes, " + statement;
+    notifications.add(new Notification(16_000, "firing", "failover", false, "s1", summary, 0, 0));
+    assertThat(violations().contains(Claim.LOSS_REPORTED)).isEqualTo(violated);
+  }
+
+  @Test
+  void canceledWaitDoesNotEndAnOutage() {
+    extendOutage(50_000);
+    writes.add(new Write(999, Route.TIMEOUT_DIRECT, 20_000, 22_000, "a", 1));
+    notifications.add(alert("resolved", "primary-lost", 30_000));
+    assertThat(violations()).containsExactly(Claim.RESOLVED);
+  }
+
+  private void loseTimeoutWrite(long start, long end) {
+    Write write = new Write(999, Route.TIMEOUT_DIRECT, start, end, "a", 1);
+    writes.add(write);
+    missing.add(write);
   }
 
   @ParameterizedTest
@@ -342,7 +389,7 @@ final class CheckerTest {
   }
 
   private static Incident incident(boolean lossless, long outageMillis) {
-    return new Incident("FAILOVER", 10_000, "a", "b", lossless, outageMillis);
+    return new Incident("FAILOVER", 10_000, "a", "b", lossless, !lossless, outageMillis);
   }
 
   private static Notification alert(String state, String kind, long at) {
