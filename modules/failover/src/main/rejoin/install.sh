@@ -20,12 +20,13 @@ can_keep_beside() { # PLACE
   [[ $1 != "$DATA"/* ]] && ! mountpoint -q "$1" && [ "$(stat -c %d "$1")" = "$(stat -c %d "$parent")" ] && as_postgres test -w "$parent"
 }
 
-# Deletes previous data after SAVE_DAYS, and also if it is not unique and newer data needs its name.
+# Deletes previous data after SAVE_DAYS, and also if it is redundant or saved and newer data needs its name. Unique data
+# may be the only copy of lost rows, so only a user deletes it.
 expire_old_data() {
   local place old
   for place in "${places[@]}"; do
     for old in "$place".old{,-*} "$place"/.rejoin-old/*; do
-      [ -f "$old/$old_marker" ] || continue
+      grep -qsxE 'redundant|saved|behind' "$old/$old_marker" || continue
       [ -n "$(find "$old/$old_marker" -mmin "+$((SAVE_DAYS * 1440))")" ] ||
         { [[ $old_data =~ ^(saved|unique)$ ]] && grep -qxE 'redundant|saved' "$old/$old_marker"; } || continue
       # The marker goes last, so that the next run recognizes the rest.
@@ -49,7 +50,7 @@ old_directory() { # PLACE
 
 # Unique data is always kept. Other usable data is kept if that is possible outside the data directory.
 installation_plan() {
-  local link place keep=yes suffix=.old stamp
+  local link place keep=yes suffix=.old stamp kind=$old_data
   stamp=$(date -u +%Y%m%dT%H%M%SZ)-$$
   for place in "${places[@]}"; do
     if is_plain_wal_directory "$place"; then continue; fi
@@ -57,7 +58,9 @@ installation_plan() {
     [ "$old_data" = unique ] || can_keep_beside "$place" || keep=''
   done
   [[ $old_data != useless && ($old_data != redundant || $suffix == .old) ]] || keep=''
-  echo "$old_data ${old_version:-$version}"
+  # A server that only fell behind has no rows of its own, although the WAL to prove that is gone.
+  if [ "$old_data" = unique ] && is history behind; then kind=behind; fi
+  echo "$kind ${old_version:-$version}"
   for link in "${!places[@]}"; do printf '%s\t%s\t%s\n' "$link" "${places[$link]}" "$(old_directory "${places[$link]}")"; done
 }
 
@@ -139,7 +142,8 @@ complete_installation() {
   is_there "$DATA/pg_stat_tmp" || as_postgres mkdir -m 700 "$DATA/pg_stat_tmp"
   if [ "${old_directories[.]}" != "$DATA/.rejoin-gone" ]; then
     make_startable
-    say "the previous data is in ${old_directories[.]}$([ "$old_data" != unique ] || echo ', and may hold rows that the source lacks')"
+    say "the previous data is in ${old_directories[.]}$([[ ! $old_data =~ ^(unique|behind)$ ]] || echo ', and may hold rows that the source lacks')"
+    [ "$old_data" != unique ] || say 'no later copy deletes it. Delete it when you no longer need it'
   fi
   configure_standby
   mark_usable

@@ -29,14 +29,20 @@ save_logs() {
   done < <(printf '%s\n' "$newest" "$debian_log" "$DATA"/{*.log,logfile})
 }
 
+# Deletes only WAL without commits. This host cannot know whether a user has reviewed the others.
+expire_saved() {
+  [ ! -d "$SAVE_DIRECTORY" ] ||
+    as_postgres find "$SAVE_DIRECTORY" -mindepth 1 -maxdepth 1 -name 'diverged-*Z-*' -mmin "+$((SAVE_DAYS * 1440))" \
+      -exec grep -qs '^{"type":"totals","transactions":0,' {}/report.jsonl \; \
+      ! -exec grep -q '^{"type":"gap"' {}/report.jsonl \; -exec rm -rf {} +
+}
+
 # Saves what pg_rewind would destroy, and links it as $saved_link. Its file no-rewind says why that is incomplete.
 save_diverged() {
   local first last no_rewind='' saving=$SAVE_DIRECTORY/incomplete-${state##*-} saved
   last=$(last_segment)
   [ "$diverged" -le $(((last + 1) * segment_size)) ] || return 0 # it is merely behind
-  [ ! -d "$SAVE_DIRECTORY" ] ||
-    as_postgres find "$SAVE_DIRECTORY" -mindepth 1 -maxdepth 1 -name 'diverged-*Z-*' -mmin "+$((SAVE_DAYS * 1440))" -exec rm -rf {} + ||
-    say "warning: cannot delete expired data in $SAVE_DIRECTORY"
+  expire_saved || say "warning: cannot delete expired data in $SAVE_DIRECTORY"
   { as_postgres rm -rf "$saving" && as_postgres mkdir -p -m 700 "$saving"{,/wal,/log,/work}; } || save_failed 'the diverged WAL'
   # Transactions that committed after the fork may have begun before it.
   for ((first = last + 1; first > 1 && first * segment_size > diverged - (64 << 20); first--)); do
@@ -65,7 +71,7 @@ save_diverged() {
 # event that viewers can read, so padding comes first.
 send_report() {
   say "saved the diverged WAL, control data and server log in $(readlink "$saved_link") \
-($(($(kilobytes "$saved_link/") >> 10)) MB, kept for at least $SAVE_DAYS days)"
+($(($(kilobytes "$saved_link/") >> 10)) MB, kept for at least $SAVE_DAYS days; with lost commits, until you delete it)"
   [ ! -t 1 ] || return 0
   exec 2>&1 # ssh could otherwise mix later errors into these lines
   printf 'rejoin-report: %2000s\n' ''
