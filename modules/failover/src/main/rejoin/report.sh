@@ -47,6 +47,9 @@ list_transactions() {
       return json
     }
     BEGIN { printf "" > "files"; printf "" > "xids"; printf "" > "../transactions.jsonl" }
+    # A server that starts again runs without its standbys, so its clients have time to cancel their waits.
+    type == "CHECKPOINT_SHUTDOWN" { restarted = 1 }
+    type ~ /^COMMIT/ && sortable(at) < sortable(diverged) { restarted = 0 }
     file ~ /\/(2619|2840|3429)$/ || type == "INPLACE" || type == "MESSAGE" && /prefix "failover-dashboard"|message size/ { internal[xid]; next }
     file != "" { add(xid, file, type ~ /INSERT/ ? 1 : type == "DELETE" ? 3 : 2, count); next }
     type ~ /^(COMMIT|ABORT)(_PREPARED)?$/ {
@@ -59,6 +62,7 @@ list_transactions() {
         if (!(changed[i] in all)) { all[changed[i]]; print changed[i] > "files" }
         for (k = 1; k <= 3; k++) add("total", changed[i], k, counts[xid, changed[i], k])
       }
+      if (restarted && !kept_running++) print "{\"type\":\"kept_running\"}"
       time = found("[0-9]+-[0-9]+-[0-9]+ [0-9:.]+"); sub(/ /, "T", time)
       line = "{\"type\":\"transaction\",\"xid\":" xid ",\"lsn\":\"" at "\",\"time\":\"" time "Z\",\"changes\":[" take(xid, "") "]}"
       print line > "../transactions.jsonl"

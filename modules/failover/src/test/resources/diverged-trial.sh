@@ -89,7 +89,11 @@ interrupted() {
   ! rejoin || false
   grep -q 'cannot save the diverged WAL.*Nothing was rewound' output
   chmod 700 saved
-  mkdir saved/{diverged-20200101T000000Z-1,unrelated}
+  mkdir saved/{diverged-20200101T000000Z-{1,2,3},unrelated}
+  echo '{"type":"totals","transactions":0,"changes":[]}' >saved/diverged-20200101T000000Z-1/report.jsonl
+  echo '{"type":"totals","transactions":5,"changes":[]}' >saved/diverged-20200101T000000Z-2/report.jsonl
+  printf '%s\n' '{"type":"totals","transactions":0,"changes":[]}' '{"type":"gap","reason":"wal"}' \
+    >saved/diverged-20200101T000000Z-3/report.jsonl
   touch -d '31 days ago' saved/*
 
   # The file size limit kills the real pg_rewind in the middle of its writes. The script is killed with it.
@@ -121,6 +125,25 @@ END
   grep -q 'begun before the fork' saved/diverged-*/wal/*
   grep -q 'in production' saved/diverged-*/pg_controldata.txt
   [[ -e saved/unrelated && ! -e saved/diverged-20200101T000000Z-1 ]]
+  [[ -e saved/diverged-20200101T000000Z-2 && -e saved/diverged-20200101T000000Z-3 ]]
+}
+
+# The server commits after a restart, and is then rebuilt beside the data of earlier rebuilds.
+restarted() {
+  local kind
+  promote
+  stop a immediate
+  start a
+  sql "$a" "insert into orders values (4, 'lost')"
+  stop a fast
+  for kind in unique behind; do
+    mkdir "a.old-$kind"
+    echo "$kind" >"a.old-$kind/.replaced-by-rejoin"
+    touch -d '31 days ago' "a.old-$kind/.replaced-by-rejoin"
+  done
+  echo REWIND= >>rejoin.conf
+  rejoin
+  [[ -e a.old-unique && ! -e a.old-behind ]]
 }
 
 # Both histories end a segment at the fork, so pg_rewind would find a valid record there and report success.

@@ -70,7 +70,8 @@ export function takeover(events) {
 export const replayWait = ({ waiting, waited_ms: waited, backlog_bytes: backlog }) => `About ${duration(waited)}${waiting ? " so far" : ""}, for a backlog of at least ${bytes(backlog)}.`;
 
 /** @param reports the lost-transactions reports of the former primaries */
-export function loss({ new_primary: promoted, rpo_bytes: missing, loss_excluded: excluded, loss_unreviewed: due, loss_review: review }, reports) {
+export function loss({ new_primary: promoted, rpo_bytes: missing, loss_excluded: excluded, loss_unverified: unverified, loss_unreviewed: due, loss_review: review }, reports) {
+  if (unverified) return "Not yet ruled out. The former primary may have kept running, and its WAL has not been inspected.";
   const counted = reports.filter((report) => !report.loss_excluded);
   if (counted.length > 0) return counted.map(({ summary, node }) => `${summary} on ${node}.`).join(" ");
   if (!promoted) return "None. No standby was promoted.";
@@ -93,6 +94,7 @@ export function nextAction(incident, now, dependents = [], problem = null) {
   const outcomes = new Set(dependents.map(({ outcome }) => outcome));
   if (outcomes.has("LOCKED_OUT")) return `Add the locked-out application to pg_hba.conf on ${incident.new_primary}, and reload.`;
   if (incident.loss_unreviewed) return "Check what was lost, and record the review below.";
+  if (incident.loss_unverified && !problem) return `Let ${incident.old_primary} rejoin, so that its WAL is inspected. If it will not return, delete it.`;
   if (outcomes.has("NOT_RETURNED")) return "Check the dependents that have not returned. A finished batch job needs no action.";
   if (outcomes.has("WAITING") && !incident.awaiting_protection) return "Check that the remaining dependents return.";
   if (!incident.awaiting_protection) return "None.";

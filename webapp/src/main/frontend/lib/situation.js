@@ -2,7 +2,7 @@
 // An action has a label ("word") and opens a dialog ("does"), a tab, an inventory page or an incident.
 
 import { firstDeed } from "./deeds.js";
-import { bytes } from "./format.js";
+import { bytes, plural } from "./format.js";
 import { isOpen, recommendsEvacuation } from "./incidents.js";
 import { lagAmount, lagLook, lagNeedsAttention, lagStatement, walRemovalIsUrgent, walRemovalOf } from "./lag.js";
 import { maintained } from "./nodes.js";
@@ -197,11 +197,12 @@ function notReady({ verdict, findings }, unhealthy) {
   return { key: "not-ready", advice: stated?.remedy, action: (stated && fixFor(stated)) ?? SHOW_CHECKS };
 }
 
-function dataLoss([{ id, old_primary: from, new_primary: to, rpo_bytes: lost }, ...earlier]) {
-  const effect = lost > 0 ? `lost at least ${bytes(lost)} of WAL` : "may have lost acknowledged commits";
+function dataLoss([{ id, old_primary: from, new_primary: to, rpo_bytes: lost, lost_transactions: transactions }, ...earlier]) {
+  const amount = transactions > 0 ? plural(transactions, "transaction") : lost > 0 && `${bytes(lost)} of WAL`;
+  const effect = amount ? `lost at least ${amount}` : "may have lost acknowledged commits";
   return {
     key: "data-loss",
-    look: { word: lost > 0 ? "Data lost" : "Possible data loss", icon: "warning", tone: "failed" },
+    look: { word: amount ? "Data lost" : "Possible data loss", icon: "warning", tone: "failed" },
     cause: `The failover from ${from} to ${to} ${effect}.${earlier.length > 0 ? ` Earlier losses to review: ${earlier.length}.` : ""}`,
     advice: "Check the lost transactions, and record your review.",
     action: { incident: id, word: "Review data loss" },

@@ -124,11 +124,12 @@ export function clusterTone(cluster) {
 
 const AWAITING_PROTECTION = { word: "Still open", icon: "warning", tone: "warning" };
 const LOSS_UNREVIEWED = { word: "Review data loss", icon: "warning", tone: "failed" };
+const LOSS_UNVERIFIED = { word: "Loss not yet ruled out", icon: "warning", tone: "warning" };
 const LOSS_REVIEWED = { word: "Loss reviewed", icon: "healthy", tone: "idle" };
 
 /** Returns every status of an incident, most urgent first. It can await both protection and a loss review. */
 export function incidentLooks(incident, now) {
-  const loss = incident.loss_unreviewed ? [LOSS_UNREVIEWED] : [];
+  const loss = incident.loss_unreviewed ? [LOSS_UNREVIEWED] : incident.loss_unverified ? [LOSS_UNVERIFIED] : [];
   if (running(incident)) return [stateLook(incident, now), ...loss];
   const pending = incident.awaiting_protection ? [...loss, AWAITING_PROTECTION] : loss;
   if (pending.length > 0) return pending;

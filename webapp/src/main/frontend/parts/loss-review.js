@@ -1,7 +1,7 @@
 // The data loss review on the incident page.
 
 import { h, on, place, show } from "../lib/dom.js";
-import { bytes, time } from "../lib/format.js";
+import { bytes, plural, time } from "../lib/format.js";
 import { ask } from "../lib/links.js";
 import { mayAct } from "../lib/rights.js";
 
@@ -25,10 +25,11 @@ export function lossReview(incident, now) {
 const completed = ({ by, at, note }, now) =>
   h("blockquote", { class: "note" }, h("p", null, note), h("footer", { class: "quiet" }, `Reviewed by ${by.name}, `, time(at, now, true)));
 
-const pending = ({ cluster, new_primary: primary, rpo_bytes: missing }) =>
+const pending = ({ cluster, new_primary: primary, rpo_bytes: missing, lost_transactions: transactions }) =>
   h("p", null,
     h("b", null, "Acknowledged commits may have been lost. "),
-    missing > 0 ? `${primary} lacked at least ${bytes(missing)} of WAL when it was promoted. ` : `It could not be verified that ${primary} had all of them when it was promoted. `,
+    transactions > 0 ? `${primary} lacks at least ${plural(transactions, "transaction")} of the former primary. `
+      : missing > 0 ? `${primary} lacked at least ${bytes(missing)} of WAL when it was promoted. ` : `It could not be verified that ${primary} had all of them when it was promoted. `,
     place("lost").hidden ? "Check your application's latest writes. " : ["Check the ", h("a", { href: "#lost" }, "lost transactions"), ". "],
     !mayAct(cluster) && "An operator or admin must review the loss.");
 

@@ -77,6 +77,12 @@ test("a primary is called failed only after confirmation", () => {
 });
 
 const unprotected = { ...incident("2"), awaiting_protection: true };
+test("an unverified loss is stated until the WAL report gives the result", () => {
+  const failover = { new_primary: "us", rpo_bytes: null, loss_excluded: false };
+  assert.equal(rpo({ ...failover, loss_unverified: true }), "loss not yet ruled out");
+  assert.equal(rpo({ ...failover, lost_transactions: 112 }), "at least 112 transactions");
+});
+
 const unreviewed = { ...incident("1"), loss_unreviewed: true };
 
 test("an ended incident stays open until the cluster is protected and the loss is reviewed", () => {

@@ -73,6 +73,13 @@ public class DisplayFormat {
 
   /** Formats the data loss. If loss could not be ruled out, the amount is a lower bound. */
   public String rpo(Incident incident) {
+    if (incident.lossUnverified()) {
+      return "loss not yet ruled out";
+    }
+    Long transactions = incident.lostTransactions();
+    if (transactions != null && transactions > 0) {
+      return "at least " + transactions + (transactions == 1 ? " transaction" : " transactions");
+    }
     Long lostBytes = incident.rpoBytes();
     if (Boolean.FALSE.equals(incident.lossExcluded())) {
       return lostBytes == null || lostBytes == 0 ? "loss possible" : "at least " + bytes(lostBytes);

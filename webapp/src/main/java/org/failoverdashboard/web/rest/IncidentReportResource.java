@@ -129,7 +129,7 @@ public class IncidentReportResource {
   @Operation(
       summary = "Mark the data loss of an incident as reviewed",
       description =
-          "Records the caller and the note, and clears loss_unreviewed. A review is final.")
+          "Records the caller and the note, and clears loss_unreviewed until a report finds further lost transactions.")
   @APIResponse(responseCode = "204", description = "Reviewed")
   public void reviewLoss(@PathParam("id") String id, @Nullable LossReviewForm form) {
     notes.reviewLoss(parseIncidentId(id), requireBody(form).note(), caller.actor());

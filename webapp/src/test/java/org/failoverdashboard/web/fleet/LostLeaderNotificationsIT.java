@@ -63,7 +63,7 @@ final class LostLeaderNotificationsIT {
           "Critical: orders: Writes are down. Primary %s has failed.\n".formatted(lost.name());
       String rest =
           """
-          Warning: orders: %1$s replaced %2$s as primary: N s without writes, no data lost. Writes work.
+          Warning: orders: %1$s replaced %2$s as primary: N s without writes, data loss not yet ruled out. Writes work.
           Warning: Failover Dashboard instance %3$s is unresponsive
           Resolved: Failover Dashboard instance %3$s sends heartbeats again
           Resolved: orders: Every standby streams from the new primary. Writes work.

@@ -128,14 +128,14 @@ final class LostRegionIT {
       String rest =
           outage
               + """
-              Writes work in orders. Failed over with no data lost: orders.
+              Writes work in orders. Failed over with data loss not yet ruled out: orders.
               Resolved: Region eu-central-1 responds again, with 2 of 2 nodes. Writes work in catalog, orders.
               """;
       // The resolution repeats the failover if the former primary is still rejoining.
       String headlines =
           transcript
               .headlines()
-              .replaceFirst(" Failed over with no data lost: orders\\.\n\\z", "\n");
+              .replaceFirst(" Failed over with [a-z ]+: orders\\.\n\\z", "\n");
       assertThat(headlines)
           .isIn(
               "Critical: " + rest,

@@ -6,9 +6,21 @@ import java.util.List;
  * A cluster that an alert concerns. The column {@code alert.clusters} stores a list of these.
  *
  * @param nodes the nodes that the alert is about; empty if it is about the whole cluster
+ * @param lossUnverified whether a loss is possible only because a former primary's WAL is still to
+ *     be inspected
  */
 public record AffectedCluster(
-    String name, List<String> tags, List<String> nodes, WriteState writes, LossState loss) {
+    String name,
+    List<String> tags,
+    List<String> nodes,
+    WriteState writes,
+    LossState loss,
+    boolean lossUnverified) {
+  public AffectedCluster(
+      String name, List<String> tags, List<String> nodes, WriteState writes, LossState loss) {
+    this(name, tags, nodes, writes, loss, false);
+  }
+
   /** Whether clients can commit. */
   public enum WriteState {
     WORKING,

@@ -37,7 +37,7 @@ public final class AlertDescriber {
     String loss =
         cluster.loss() == LossState.POSSIBLE
                 && !(alert.isCurrent() && LOSS_KINDS.contains(alert.kind()))
-            ? "Data may be lost"
+            ? (cluster.lossUnverified() ? "Data loss is not yet ruled out" : "Data may be lost")
             : "";
     // A phone shows only the start of a headline, so an outage comes first.
     return switch (cluster.writes()) {
@@ -59,8 +59,15 @@ public final class AlertDescriber {
         list("Writes are down in ", clusters, it -> it.writes() == WriteState.DOWN),
         list("Some clients cannot write to ", clusters, it -> it.writes() == WriteState.PARTIAL),
         list("Writes are not verified in ", clusters, it -> it.writes() == WriteState.UNKNOWN),
-        list("Data may be lost in ", clusters, it -> it.loss() == LossState.POSSIBLE),
+        list(
+            "Data may be lost in ",
+            clusters,
+            it -> it.loss() == LossState.POSSIBLE && !it.lossUnverified()),
         list("Writes work in ", clusters, it -> it.writes() == WriteState.WORKING),
+        list(
+            "Failed over with data loss not yet ruled out: ",
+            clusters,
+            AffectedCluster::lossUnverified),
         list("Failed over with no data lost: ", clusters, it -> it.loss() == LossState.EXCLUDED),
         list("Standby clusters: ", clusters, it -> it.writes() == WriteState.NOT_APPLICABLE));
   }

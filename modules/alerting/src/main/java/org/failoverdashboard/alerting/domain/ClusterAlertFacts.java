@@ -7,6 +7,8 @@ import static org.failoverdashboard.monitoring.api.views.NodeState.STREAMING;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.AffectedCluster;
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param commit the 75th percentile of the recent commit latency; null if unknown
  * @param unfinished incidents of any age that await protection or a loss review, newest first
  * @param fencingOnTime whether a returned primary that cannot commit is about to be fenced
+ * @param clearedIncidents the IDs of those whose loss was ruled out by the former primary's WAL
  */
 public record ClusterAlertFacts(
     ClusterView view,
@@ -40,7 +43,8 @@ public record ClusterAlertFacts(
     @Nullable Duration commit,
     List<Incident> unfinished,
     boolean fencingOnTime,
-    List<TrackedDependent> dependents) {
+    List<TrackedDependent> dependents,
+    Set<UUID> clearedIncidents) {
   /** Creates the facts of a cluster without a returned primary or dependents. */
   public ClusterAlertFacts(
       ClusterView view,
@@ -49,7 +53,7 @@ public record ClusterAlertFacts(
       @Nullable LatencyBaseline usual,
       @Nullable Duration commit,
       List<Incident> unfinished) {
-    this(view, readiness, incidents, usual, commit, unfinished, false, List.of());
+    this(view, readiness, incidents, usual, commit, unfinished, false, List.of(), Set.of());
   }
 
   public ClusterAlertFacts {

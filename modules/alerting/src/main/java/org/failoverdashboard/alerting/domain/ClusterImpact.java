@@ -2,6 +2,7 @@ package org.failoverdashboard.alerting.domain;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.AffectedCluster;
 import org.failoverdashboard.alerting.api.AffectedCluster.LossState;
 import org.failoverdashboard.alerting.api.AffectedCluster.WriteState;
@@ -19,8 +20,13 @@ final class ClusterImpact {
   private ClusterImpact() {}
 
   static AffectedCluster of(ClusterAlertFacts cluster, List<String> nodes) {
+    LossState loss = loss(cluster);
+    boolean unverified =
+        loss == LossState.POSSIBLE
+            && cluster.unreviewedLosses().isEmpty()
+            && failovers(cluster).allMatch(it -> it.lossUnverified() || IncidentAlerts.isLossless(it));
     return new AffectedCluster(
-        cluster.view().name(), cluster.view().tags(), nodes, writes(cluster), loss(cluster));
+        cluster.view().name(), cluster.view().tags(), nodes, writes(cluster), loss, unverified);
   }
 
   static WriteState writes(ClusterAlertFacts cluster) {
@@ -87,12 +93,14 @@ final class ClusterImpact {
             it -> Readiness.ROUTING_FAULTS.contains(it) || it.equals(DependentAlerts.LOCKED_OUT));
   }
 
+  private static Stream<Incident> failovers(ClusterAlertFacts cluster) {
+    return cluster
+        .allIncidents()
+        .filter(it -> it.kind() == Incident.Kind.FAILOVER && it.rtoMs() != null);
+  }
+
   private static LossState loss(ClusterAlertFacts cluster) {
-    List<Incident> failovers =
-        cluster
-            .allIncidents()
-            .filter(it -> it.kind() == Incident.Kind.FAILOVER && it.rtoMs() != null)
-            .toList();
+    List<Incident> failovers = failovers(cluster).toList();
     if (!cluster.unreviewedLosses().isEmpty()
         || !failovers.stream().allMatch(IncidentAlerts::isLossless)) {
       return LossState.POSSIBLE;

@@ -62,7 +62,8 @@ record ClusterRecovery(Alert alert, ClusterAlertFacts cluster, AlertFacts facts)
       case IncidentAlerts.FAILOVER ->
           streaming(
               Stream.concat(alert.nodes().stream(), standbyNames()),
-              "Every standby streams from the new primary");
+              "Every standby streams from the new primary"
+                  + (isCleared() ? ". The former primary's WAL shows that no data was lost" : ""));
       case StandbyAlerts.STANDBY_UNAVAILABLE,
           StandbyAlerts.REJOIN_FAILED,
           StandbyAlerts.REBUILD_NEEDED,
@@ -106,6 +107,10 @@ record ClusterRecovery(Alert alert, ClusterAlertFacts cluster, AlertFacts facts)
           inspected(closed("No recent failure of a fence command or hook is known"));
       default -> AlertRecovery.UNKNOWN_KIND;
     };
+  }
+
+  private boolean isCleared() {
+    return alert.incident() != null && cluster.clearedIncidents().contains(alert.incident());
   }
 
   private RecoveryVerdict onPrimary(String observation) {

@@ -37,11 +37,13 @@ final class DataLossAlerts {
         losses.size() == 1
             ? "The failover to " + latestLoss.newPrimary()
             : losses.size() + " failovers";
+    String effect =
+        IncidentAlerts.lostTransactions(latestLoss)
+            .map(amount -> " lost " + amount + " that may have been acknowledged")
+            .orElse(" may have lost acknowledged commits");
     return Optional.of(
         cluster
-            .createMatchForNode(
-                latestLoss.oldPrimary(),
-                cause + " may have lost acknowledged commits. Review the loss")
+            .createMatchForNode(latestLoss.oldPrimary(), cause + effect + ". Review the loss")
             .inIncident(latestLoss.id(), latestLoss.startedAt()));
   }
 }

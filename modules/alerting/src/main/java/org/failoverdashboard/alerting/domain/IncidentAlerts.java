@@ -256,6 +256,13 @@ public final class IncidentAlerts {
 
   /** The loss is a lower bound, based on the last successful probe of the former primary. */
   private static String describeDataLoss(Incident incident) {
+    if (incident.lossUnverified()) {
+      return "data loss not yet ruled out";
+    }
+    Optional<String> transactions = lostTransactions(incident);
+    if (transactions.isPresent()) {
+      return transactions.get() + " lost";
+    }
     Long lostBytes = incident.rpoBytes();
     if (lostBytes != null && lostBytes > 0) {
       return "at least " + UnitFormat.bytes(lostBytes) + " may be lost";
@@ -266,6 +273,13 @@ public final class IncidentAlerts {
     return Boolean.FALSE.equals(incident.lossExcluded())
         ? "data loss cannot be ruled out"
         : "data loss unknown";
+  }
+
+  /** Returns an amount such as "at least 3 transactions", if a report has found any. */
+  static Optional<String> lostTransactions(Incident incident) {
+    return Optional.ofNullable(incident.lostTransactions())
+        .filter(count -> count > 0)
+        .map(count -> "at least " + count + (count == 1 ? " transaction" : " transactions"));
   }
 
   static boolean isLossless(Incident incident) {

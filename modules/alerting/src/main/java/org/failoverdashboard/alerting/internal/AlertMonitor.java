@@ -10,6 +10,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import org.failoverdashboard.alerting.api.ChannelService;
 import org.failoverdashboard.alerting.domain.AlertEvaluationSchedule;
@@ -205,6 +208,11 @@ public class AlertMonitor {
         incidents.stream()
             .filter(incident -> incident.endedAt() == null || incident.endedAt().isAfter(since))
             .collect(Collectors.groupingBy(Incident::cluster));
+    Set<UUID> clearedIncidents =
+        incidents.stream()
+            .filter(it -> Objects.equals(it.lostTransactions(), 0L))
+            .map(Incident::id)
+            .collect(Collectors.toSet());
     return new AlertFacts(
         time.now(),
         live.clusters().stream()
@@ -219,7 +227,8 @@ public class AlertMonitor {
                     links.commitLatency(view.id()).orElse(null),
                     unfinished.getOrDefault(view.name(), List.of()),
                     isFencingOnTime(view),
-                    dependents.of(view.id()).entries()))
+                    dependents.of(view.id()).entries(),
+                    clearedIncidents))
             .toList(),
         instances,
         circuitBreaker.state().storm(),

@@ -564,7 +564,7 @@ class AlertRulesTest {
         null,
         null,
         null,
-        wait);
+        wait, false, null);
   }
 
   private static Incident incidentActingAt(Instant actsAt) {

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -16,6 +18,7 @@ import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster whose state a test sets step by step. Its nodes 1 to 3 are in the regions a to c. */
 final class ScriptedCluster {
@@ -30,6 +33,8 @@ final class ScriptedCluster {
   private int primary = 1;
   private int formerPrimary = 1;
   private long lostBytes;
+  private boolean keptRunning;
+  private @Nullable Long lostTransactions;
 
   ScriptedCluster(String name, Supplier<Instant> clock) {
     this.name = name;
@@ -65,6 +70,19 @@ final class ScriptedCluster {
     lostBytes = loss;
     promoteWithoutCommit(node);
     reach(IncidentPhase.WRITABLE);
+  }
+
+  void promoteWhilePrimaryRuns(int node) {
+    keptRunning = true;
+    promote(node, 0);
+  }
+
+  void inspectWal(long commitsAfterFork) {
+    lostTransactions = commitsAfterFork;
+  }
+
+  private boolean isCleared() {
+    return Objects.equals(lostTransactions, 0L);
   }
 
   void promoteWithoutCommit(int node) {
@@ -117,7 +135,10 @@ final class ScriptedCluster {
             .toList(),
         null,
         commitTime,
-        incidents.stream().filter(Incident::open).toList());
+        incidents.stream().filter(Incident::open).toList(),
+        false,
+        List.of(),
+        isCleared() ? Set.of(incidentId()) : Set.of());
   }
 
   private NodeView node(int number) {
@@ -160,17 +181,19 @@ final class ScriptedCluster {
         ended ? Duration.between(start, last.at()).toMillis() : null,
         ended ? lostBytes : null,
         phases,
-        ended ? lostBytes == 0 : null,
+        ended ? lostBytes == 0 && (!keptRunning || isCleared()) : null,
         null,
         null,
         null,
         ended && states[formerPrimary - 1] != NodeState.STREAMING,
-        lostBytes > 0,
+        lostBytes > 0 || (lostTransactions != null && !isCleared()),
         null,
         null,
         null,
         null,
         null,
-        null);
+        null,
+        keptRunning && lostTransactions == null,
+        lostTransactions);
   }
 }

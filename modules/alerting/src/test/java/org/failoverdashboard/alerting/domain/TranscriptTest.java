@@ -58,6 +58,41 @@ class TranscriptTest {
   }
 
   @Test
+  void unverifiedLossIsOnlyAWarningAndItsResultFollows() throws IOException {
+    failOverIsolatedPrimary(0);
+
+    assertTranscript(
+        "chat",
+"""
+03:00:01 Critical: orders: Writes are down. Primary orders-1 has failed.
+03:00:06 Warning: orders: orders-2 replaced orders-1 as primary: 4 s without writes, data loss not yet ruled out. Writes work.
+03:00:44 Resolved: orders: Every standby streams from the new primary. The former primary's WAL shows that no data was lost. Writes work.
+""");
+    assertThat(Files.readString(Path.of("../../docs/operations/monitoring.md")))
+        .contains(system.transcript("chat").lines().skip(1).toList());
+  }
+
+  @Test
+  void commitsAfterTheForkAreReportedAsLost() {
+    failOverIsolatedPrimary(112);
+
+    assertThat(system.transcript("chat"))
+        .contains("lost at least 112 transactions that may have been acknowledged")
+        .doesNotContain("no data");
+  }
+
+  private void failOverIsolatedPrimary(long commitsAfterFork) {
+    orders.losePrimary();
+    system.run(4);
+    orders.promoteWhilePrimaryRuns(2);
+    system.run(35);
+    orders.inspectWal(commitsAfterFork);
+    system.run(5);
+    orders.rejoin();
+    system.run(HOUR);
+  }
+
+  @Test
   void switchoverWithOneNodeDownAddsNothing() {
     failOver(crm, 2);
     crm.failRejoin();

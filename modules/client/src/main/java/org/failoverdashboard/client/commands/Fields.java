@@ -84,7 +84,15 @@ final class Fields {
 
   /** Formats a data loss. Zero known bytes do not prove that nothing was lost. */
   static String loss(JsonNode object, String bytesField) {
-    if (object.path("loss_excluded").asBoolean() && object.path(bytesField).asLong() == 0) {
+    if (object.path("loss_unverified").asBoolean()) {
+      return "not yet ruled out";
+    }
+    long transactions = object.path("lost_transactions").asLong();
+    if (transactions > 0) {
+      return "at least " + transactions + (transactions == 1 ? " transaction" : " transactions");
+    }
+    // An incident has no amount if some roles do not wait for a standby.
+    if (object.path("loss_excluded").asBoolean() && object.path(bytesField).asLong(-1) == 0) {
       return "none";
     }
     if (!object.hasNonNull(bytesField)

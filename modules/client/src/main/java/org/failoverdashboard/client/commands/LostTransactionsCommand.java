@@ -124,7 +124,10 @@ final class LostTransactionsCommand extends ChangeCommand {
       throw ClientException.refused(
           "Incident "
               + text(view, "incident/id")
-              + " has no data loss to review. Nothing was changed.");
+              + (view.at("/incident/loss_unverified").asBoolean()
+                  ? " awaits the former primary's WAL. Let the node rejoin, or delete it if it will not return."
+                  : " has no data loss to review.")
+              + " Nothing was changed.");
     }
     String report = LostTransactionsView.render(view, limit);
     if (confirmation.dryRun) {

@@ -81,7 +81,7 @@ public sealed interface DataLoss {
     return switch (this) {
       case None _ -> "no acknowledged commit is lost";
       case Unwaited(long _, List<String> exemptions) when exemptions.isEmpty() ->
-          "no acknowledged commit is lost, unless a session opted out of synchronous commit";
+          "no acknowledged commit is lost, unless a session skipped or canceled its wait";
       case Unwaited(long _, List<String> exemptions) ->
           "no acknowledged commit is lost, except where synchronous commit is reduced"
               + " or disabled: "

@@ -50,6 +50,7 @@ public final class Failover {
   private final Time time;
 
   private FailoverState state = FailoverState.CLAIMED;
+  private boolean primaryMayHaveRun;
 
   public Failover(
       FailoverClaim claim,
@@ -68,6 +69,7 @@ public final class Failover {
     this.advisor = failoverAdvisor;
     this.timeouts = stepTimeouts;
     this.time = time;
+    this.primaryMayHaveRun = claim.electorate().mayLive();
     this.stepAuthorizer =
         new StepAuthorizer(claim, failoverLog, listener, time, stepTimeouts.intent());
     this.formerPrimaryFencer =
@@ -125,6 +127,12 @@ public final class Failover {
             null,
             MANAGED_ELSEWHERE_RULE,
             externalManager + " is running on the standbys and manages failover");
+  }
+
+  /** Notes that the former primary may have run after the original claim, even if it is dead now. */
+  public Failover continuing(FailoverClaim original) {
+    primaryMayHaveRun |= original.electorate().mayLive();
+    return this;
   }
 
   /** Loads the progress of a previous attempt. */
@@ -327,7 +335,7 @@ public final class Failover {
     List<String> exemptions = topology().waited().asynchronousExemptions();
     if (!loss.isAtRisk() && exemptions.isEmpty()) {
       listener.fenced(
-          "its synchronous standbys are detached, so it cannot acknowledge synchronous commits");
+          "its synchronous standbys are detached, so no standby confirms its commits");
       return;
     }
     String fenceCaveat =
@@ -368,7 +376,7 @@ public final class Failover {
     try {
       NodeOperations.Promoted promoted = promote(candidate, assessment);
       DataLoss loss = assessment.lossAt(promoted.position());
-      listener.promoted(candidate, promoted, loss);
+      listener.promoted(candidate, promoted, loss, isUnverified(loss, promoted));
       firstWriteCheck.verify(
           candidate, followers.stream().filter(standbys::canFollowSoon).toList());
       advisor.onWritable(candidate);
@@ -397,6 +405,20 @@ public final class Failover {
     failoverLog.completed(claim);
     state = state.nextState(Trigger.COMPLETE);
     return new FailoverResult.Completed(candidate);
+  }
+
+  /**
+   * A commit succeeds without a standby if its client cancels the wait, as a query timeout does
+   * (PostgreSQL's syncrep.c, {@code SyncRepWaitForLSN}). The quorum is therefore proof only for a
+   * primary that was seen to stop, stayed down, and had replicated all WAL of its last probe. A
+   * fence comes too late for the commits before it.
+   */
+  private boolean isUnverified(@Nullable DataLoss loss, NodeOperations.Promoted promoted) {
+    return loss instanceof DataLoss.Unwaited
+        && loss.isExcluded()
+        && (primaryMayHaveRun
+            || formerPrimaryFencer.isFenced()
+            || topology().position().compareTo(promoted.position()) > 0);
   }
 
   /** Waits for as long as replay advances, which it does after an apply delay or a restart. */

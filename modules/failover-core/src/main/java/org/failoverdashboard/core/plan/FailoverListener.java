@@ -30,8 +30,11 @@ public interface FailoverListener {
 
   /**
    * @param loss null if unknown
+   * @param lossUnverified whether the estimate excludes a loss, but the former primary may have
+   *     acknowledged commits whose wait a client canceled
    */
-  void promoted(Node node, NodeOperations.Promoted promoted, @Nullable DataLoss loss);
+  void promoted(
+      Node node, NodeOperations.Promoted promoted, @Nullable DataLoss loss, boolean lossUnverified);
 
   /** A real write was acknowledged. */
   void writable(Node node);

@@ -251,12 +251,12 @@ final class FailoverResumer {
               open,
               failover ->
                   progress.equals(FailoverProgress.NONE)
-                      ? failover.begin(
+                      ? failover.continuing(claim).begin(
                           Failover.prefetchUpstreams(
                               claim.electorate(),
                               supervisorContext.servers(),
                               supervisorContext.together()))
-                      : failover.resume(progress));
+                      : failover.continuing(claim).resume(progress));
       case UNPROVED -> {
         if (progress.upstreams().isEmpty()) {
           // A promotion record may be lost too. The rules for detached standbys allow for that.
@@ -542,7 +542,9 @@ final class FailoverResumer {
     PrimaryEvidence primaryEvidence = primaryEvidence(claim, effectiveProgress, observed);
     if (primaryEvidence == PrimaryEvidence.DEAD && !rolledBack) {
       supervised.execute(
-          withFailureProof(claim, observed), open, failover -> failover.resume(effectiveProgress));
+          withFailureProof(claim, observed),
+          open,
+          failover -> failover.continuing(claim).resume(effectiveProgress));
       return true;
     }
     if (primaryEvidence == PrimaryEvidence.DEAD || primaryEvidence == PrimaryEvidence.UNPROVED) {

@@ -39,7 +39,7 @@ class ExplainTest {
   void lossEstimateNamesRolesExemptFromSynchronousCommit() {
     assertThat(cluster.snapshot().ifPrimaryDied().decide().reason())
         .contains(
-            "no acknowledged commit is lost, unless a session opted out of synchronous commit");
+            "no acknowledged commit is lost, unless a session skipped or canceled its wait");
 
     Decision decision =
         cluster

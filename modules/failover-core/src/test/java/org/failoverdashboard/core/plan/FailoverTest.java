@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The steps of a failover, and what is told of them. */
 final class FailoverTest extends DeadPrimary {
   private static final String QUORUM_FENCE_MESSAGE =
-      "fenced: its synchronous standbys are detached, so it cannot acknowledge synchronous commits";
+      "fenced: its synchronous standbys are detached, so no standby confirms its commits";
 
   @Test
   void promotesMostAdvancedStandbyAndRepointsOthers() throws InterruptedException {
@@ -27,6 +27,19 @@ final class FailoverTest extends DeadPrimary {
     assertThat(world.promotions).containsExactly("gamma");
     assertThat(world.server("beta").upstream).isEqualTo("host=gamma");
     assertThat(world.state).isEqualTo("COMPLETED");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1000, false", "true, 1000, true", "false, 990, true"})
+  void lossIsUnverifiedIfThePrimaryMayHaveRunWithoutItsStandbys(
+      boolean mayLive, long standbyPosition, boolean unverified) throws InterruptedException {
+    world.server("beta").position = standbyPosition;
+    world.server("gamma").position = standbyPosition;
+
+    failover().continuing(claim(cluster).withPrimaryMayLive(mayLive)).resume(FailoverProgress.NONE);
+
+    assertThat(world.promotions).hasSize(1);
+    assertThat(world.lossUnverified).isEqualTo(unverified);
   }
 
   @Test

@@ -81,6 +81,7 @@ class FakeWorld
 
   private final Map<String, Runnable> before = new HashMap<>();
   final List<String> promotions = new ArrayList<>();
+  boolean lossUnverified;
 
   /** Who was asked what it streams from. */
   final List<String> queriedNodes = new ArrayList<>();
@@ -508,7 +509,8 @@ class FakeWorld
   }
 
   @Override
-  public void promoted(Node node, Promoted promoted, @Nullable DataLoss loss) {
+  public void promoted(Node node, Promoted promoted, @Nullable DataLoss loss, boolean unverified) {
+    lossUnverified = unverified;
     log.add("promoted " + node.name());
   }
 

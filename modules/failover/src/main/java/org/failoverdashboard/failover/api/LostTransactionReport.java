@@ -12,8 +12,8 @@ import java.util.List;
  * @param limitations what the report cannot show
  * @param complete false if {@code transactionCount} is only a lower bound
  * @param rowsComplete false if the downloads may lack rows
- * @param lossExcluded whether the failover kept all acknowledged synchronous commits, so that these
- *     transactions count as unacknowledged instead of lost
+ * @param lossExcluded whether these transactions were still waiting for a standby when the server
+ *     stopped, so that they count as unacknowledged instead of lost
  * @param summary the headline, such as "At least 66 lost transactions (incomplete report)"
  */
 public record LostTransactionReport(

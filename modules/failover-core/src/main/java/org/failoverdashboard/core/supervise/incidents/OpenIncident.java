@@ -360,13 +360,21 @@ public final class OpenIncident {
     }
 
     @Override
-    public void promoted(Node node, NodeOperations.Promoted promoted, @Nullable DataLoss loss) {
+    public void promoted(
+        Node node,
+        NodeOperations.Promoted promoted,
+        @Nullable DataLoss loss,
+        boolean lossUnverified) {
       Map<String, Object> payload = new HashMap<>();
       payload.put("node", node.name());
       payload.put("timeline", promoted.timeline());
       payload.put("lsn", promoted.position().toString());
       payload.put("awaits_protection", true);
-      if (loss != null) {
+      if (lossUnverified) {
+        payload.put("loss", "not ruled out until the former primary's WAL is inspected");
+        payload.put("loss_excluded", false);
+        payload.put("loss_unverified", true);
+      } else if (loss != null) {
         // Do not report zero bytes if a loss cannot be ruled out.
         if (loss.bytes() > 0 || (!loss.isAtRisk() && loss.exempt().isEmpty())) {
           payload.put("loss_bytes", loss.bytes());

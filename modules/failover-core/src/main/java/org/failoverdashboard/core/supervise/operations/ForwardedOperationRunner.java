@@ -381,7 +381,8 @@ public final class ForwardedOperationRunner {
       ServerState state = leader.current().orElseThrow();
       Node node = leader.node();
       newPrimary = node;
-      report.promoted(node, new NodeOperations.Promoted(state.timeline(), state.position()), null);
+      report.promoted(
+          node, new NodeOperations.Promoted(state.timeline(), state.position()), null, false);
       open.phase(
           IncidentPhase.WRITABLE,
           supervisorContext.observer(),

@@ -59,10 +59,22 @@ public final class LostTransactionStore implements LostTransactionService {
       where incident_id = ? and state <> 'ABANDONED'
       """;
 
+  /** A node that was promoted and then passed over also ran without its standbys. */
+  private static final String KEPT_RUNNING_SQL =
+      """
+      select exists (select from event where incident = ? and type = 'incident.promoted'
+                       and payload @> '{"loss_unverified": true}')
+          or exists (select from failover where incident_id = ? and state <> 'ABANDONED' and old_primary <> ?)
+      """;
+
+  /** The former primary's host may be gone, so these rows can be the only copy. */
   private static final String EXPIRE_SQL =
       """
       update lost_transaction_report set sealed_rows = null
       where sealed_rows is not null and created_at < clock_timestamp() - interval '30 days'
+        and not incident_awaits_closure(incident_id)
+        and not exists (select from event where incident = incident_id and type = 'cluster.loss_reviewed'
+                          and at >= clock_timestamp() - interval '30 days')
       """;
 
   private record Download(String cluster, LostRows rows) {}
@@ -98,7 +110,13 @@ public final class LostTransactionStore implements LostTransactionService {
       return;
     }
     String node = rejoin.node().name();
-    ScriptReport.Parts parts = ScriptReport.split(lines);
+    UUID nodeId = rejoin.node().id().value();
+    boolean keptRunning =
+        Sql.one(
+            dataSource, KEPT_RUNNING_SQL, row -> row.getBoolean(1), incidentId, incidentId, nodeId);
+    // The report keeps this fact, because it outlives the events.
+    ScriptReport.Parts parts =
+        ScriptReport.split(keptRunning ? ScriptReport.KEPT_RUNNING_LINE + lines : lines);
     LostTransactionReport report =
         new ScriptReport(node, parts.summary(), isLossExcluded(incidentId)).report(true);
     long transactionCount = report.transactionCount();
@@ -135,7 +153,9 @@ public final class LostTransactionStore implements LostTransactionService {
             "complete",
             report.complete(),
             "loss_excluded",
-            report.lossExcluded()));
+            report.lossExcluded(),
+            "loss_unreviewed",
+            !report.lossExcluded() && (transactionCount > 0 || !report.complete())));
   }
 
   private byte @Nullable [] encryptRows(UUID incidentId, String rows) {

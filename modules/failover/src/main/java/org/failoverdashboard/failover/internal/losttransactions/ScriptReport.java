@@ -40,6 +40,12 @@ public final class ScriptReport {
           "unreadable",
               "Some table names or rows could not be read. See report.log in the saved directory.");
 
+  /**
+   * Says that the server may have run without its standbys, so that clients could cancel the wait
+   * of their commits. The script adds it for commits after a restart.
+   */
+  static final String KEPT_RUNNING_LINE = "{\"type\":\"kept_running\"}\n";
+
   /** The gaps that leave the number of transactions exact. */
   private static final List<String> ROW_GAP_REASONS = List.of("row_limit", "unreadable");
 
@@ -55,13 +61,13 @@ public final class ScriptReport {
    * @param lossExcluded whether the failover kept all acknowledged synchronous commits
    */
   public ScriptReport(String node, String summary, boolean lossExcluded) {
-    this.lossExcluded = lossExcluded;
     this.node = node;
     linesByType =
         summary
             .lines()
             .map(ScriptReport::parseLine)
             .collect(Collectors.groupingBy(line -> textField(line, "type")));
+    this.lossExcluded = lossExcluded && linesOfType("kept_running").isEmpty();
     tablesByFile = linesByFile("table");
     if (linesOfType("begin").size() != 1) {
       throw new IllegalArgumentException("the report must have exactly one header");
@@ -233,7 +239,7 @@ public final class ScriptReport {
         .forEach(warnings::add);
     if (lossExcluded && !linesOfType("transaction").isEmpty()) {
       warnings.add(
-          "The failover kept every acknowledged synchronous commit. Clients saw these transactions succeed only if they disabled synchronous commit or canceled its wait.");
+          "The former primary was seen to stop, and the failover kept every commit that a standby had confirmed. Clients saw these transactions succeed only if they disabled synchronous commit or canceled its wait.");
     }
     if (!tracesRows() && !linesOfType("row_count").isEmpty()) {
       warnings.add(
@@ -270,7 +276,7 @@ public final class ScriptReport {
     if (total > 0) {
       if (!lossExcluded) {
         limitations.add(
-            "The WAL does not show whether a client received the acknowledgement of a commit.");
+            "The WAL does not show whether a client received the acknowledgement of a commit. Even a synchronous commit succeeds if a query timeout cancels its wait.");
       }
       limitations.add(
           "Downloads contain the last version of each inserted or updated row. Deleted rows are only counted. DDL and TRUNCATE appear as changes to pg_catalog.");

@@ -36,6 +36,12 @@ class LostTransactionStoreIT {
   private static final UUID ID = new UUID(0, 1);
   private static final String TABLE_ID = "old-1663-5-9";
   private static final Actor ADMIN = Actor.person("admin");
+  private static final String LOSSLESS_FAILOVER_SQL =
+      """
+      insert into failover (id, incident_id, cluster_id, term, state, rule, reason, old_primary,
+                            old_position, old_timeline, synchronous_standby_names, nothing_lost)
+      select id, id, id, 2, 'COMPLETED', '', '', id, '0/8', 1, '*', true from cluster
+      """;
   private static final String REPORT =
       """
       {"type":"begin","timeline":1,"diverged_at":"0/8","directory":"/saved","bytes":9,"days":30}
@@ -86,13 +92,7 @@ class LostTransactionStoreIT {
     try (ControlPostgres control = new ControlPostgres(directory)) {
       DataSource database = control.dataSource();
       Sql.update(database, "insert into cluster (id, name, policy) values (?, 'orders', '{}')", ID);
-      Sql.update(
-          database,
-          """
-          insert into failover (id, incident_id, cluster_id, term, state, rule, reason, old_primary,
-                                old_position, old_timeline, synchronous_standby_names, nothing_lost)
-          select id, id, id, 2, 'COMPLETED', '', '', id, '0/8', 1, '*', true from cluster
-          """);
+      Sql.update(database, LOSSLESS_FAILOVER_SQL);
       List<DomainEvent> emittedEvents = new ArrayList<>();
       LostTransactionStore store = store(database, new ArrayList<>(), emittedEvents);
 
@@ -114,6 +114,52 @@ class LostTransactionStoreIT {
 
       assertThat(store.reports(ID).getFirst().lossExcluded()).isFalse();
     }
+  }
+
+  @Test
+  void commitsOfAPrimaryThatKeptRunningAreLostAndKeptUntilTheirReview(@TempDir Path directory)
+      throws SQLException {
+    try (ControlPostgres control = new ControlPostgres(directory)) {
+      DataSource database = control.dataSource();
+      Sql.update(database, "insert into cluster (id, name, policy) values (?, 'orders', '{}')", ID);
+      Sql.update(database, LOSSLESS_FAILOVER_SQL);
+      storeEvent(database, "incident.promoted", "{\"loss_unverified\": true}", 40);
+      List<DomainEvent> emittedEvents = new ArrayList<>();
+      LostTransactionStore store = store(database, new ArrayList<>(), emittedEvents);
+
+      store.save(rejoinRequest(), REPORT);
+
+      assertThat(store.reports(ID).getFirst().summary()).isEqualTo("2 lost transactions");
+      assertThat(emittedEvents.getFirst().payload()).containsEntry("loss_unreviewed", true);
+
+      Sql.update(
+          database, "update lost_transaction_report set created_at = now() - interval '35 days'");
+      storeEvent(database, "cluster.loss_reviewed", "{}", 39);
+      storeEvent(database, "node.diverged_wal_saved", "{\"loss_unreviewed\": true}", 35);
+      store.expireRows();
+      assertThat(store.download(ID, TABLE_ID, ADMIN)).as("unreviewed").isPresent();
+
+      storeEvent(database, "cluster.loss_reviewed", "{}", 29);
+      store.expireRows();
+      assertThat(store.download(ID, TABLE_ID, ADMIN)).as("reviewed recently").isPresent();
+    }
+  }
+
+  private static void storeEvent(DataSource database, String type, String payload, int ageDays)
+      throws SQLException {
+    Sql.update(
+        database,
+        """
+        insert into event (id, stream, version, schema_version, actor_kind, actor_name, reason, hash,
+                           type, at, incident, payload)
+        select gen_random_uuid(), 'cluster:orders', count(*) + 1, 1, 'observer', 'one', '', sha256(''),
+               ?, now() - ? * interval '1 day', ?, ?::jsonb
+        from event
+        """,
+        type,
+        ageDays,
+        ID,
+        payload);
   }
 
   private static LostTransactionStore store(

@@ -72,7 +72,15 @@ class RejoinScriptIT {
             "INSERTED [10, begun before the fork]",
             "UPDATED [1, null]",
             "REINSERTED [13, it's \"é\"\n\\]");
-    assertThat(parts.summary()).doesNotContain("\"gap\"", "begun before");
+    assertThat(parts.summary()).doesNotContain("\"gap\"", "begun before", "kept_running");
+  }
+
+  @Test
+  void commitsAfterARestartCountAsLostAndUniqueDataNeverExpires() throws Exception {
+    ScriptReport.Parts parts = runDivergenceScenario("restarted");
+
+    assertThat(new ScriptReport("a", parts.summary(), true).report(true).summary())
+        .isEqualTo("1 lost transaction");
   }
 
   @Test

@@ -582,7 +582,8 @@ class SwitchoverIT {
     public void awaitingStandby(Node node) {}
 
     @Override
-    public void promoted(Node node, NodeOperations.Promoted promoted, @Nullable DataLoss loss) {}
+    public void promoted(
+        Node node, NodeOperations.Promoted promoted, @Nullable DataLoss loss, boolean unverified) {}
 
     @Override
     public void writable(Node node) {}

@@ -37,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  * @param merged null unless this record is only evidence, which lists and statistics omit
  * @param degradation null unless this is a network fault, whose {@code cluster} is empty
  * @param replayWait null unless the failover has waited for WAL replay
+ * @param lossUnverified whether a loss is not yet ruled out, because the former primary may have
+ *     kept running and its WAL is still to be inspected
+ * @param lostTransactions the least number that the former primary's WAL shows as lost; 0 if that
+ *     WAL has ruled out a loss, and otherwise null
  */
 public record Incident(
     UUID id,
@@ -61,7 +65,9 @@ public record Incident(
     @Nullable Long expectedOutageMs,
     @Nullable Merge merged,
     @Nullable Degradation degradation,
-    @Nullable ReplayWait replayWait) {
+    @Nullable ReplayWait replayWait,
+    boolean lossUnverified,
+    @Nullable Long lostTransactions) {
 
   /** Creates an incident that awaits neither protection nor a loss review. */
   public Incident(
@@ -103,6 +109,8 @@ public record Incident(
         null,
         null,
         null,
+        null,
+        false,
         null);
   }
 

@@ -20,7 +20,8 @@ public final class ClosureEvents {
   static boolean includes(DomainEvent event) {
     return changesPrimary(event)
         || event.type().equals(PROTECTION_WAIT_ENDED)
-        || event.type().equals(LOSS_REVIEWED);
+        || event.type().equals(LOSS_REVIEWED)
+        || event.type().equals(WalReportEvents.TYPE);
   }
 
   /** Returns the last node that was promoted, whether by this installation or externally. */
@@ -35,8 +36,10 @@ public final class ClosureEvents {
     return events.stream().anyMatch(event -> event.type().equals(PROTECTION_WAIT_ENDED));
   }
 
+  /** A review does not cover a loss that is reported later. */
   public static Optional<LossReview> lossReview(List<DomainEvent> events) {
-    return events.stream()
+    return events.reversed().stream()
+        .takeWhile(event -> !WalReportEvents.reportsLoss(event))
         .filter(event -> event.type().equals(LOSS_REVIEWED))
         .findFirst()
         .map(event -> new LossReview(event.actor(), event.at(), event.reason()));

@@ -59,6 +59,13 @@ public final class IncidentProjection {
     }
   }
 
+  /** The fields of {@link Incident} that state its data loss. */
+  private record Loss(
+      @Nullable Long bytes,
+      @Nullable Boolean excluded,
+      boolean unverified,
+      @Nullable Long transactions) {}
+
   private IncidentProjection() {}
 
   public static String type(IncidentPhase phase) {
@@ -143,6 +150,8 @@ public final class IncidentProjection {
     Kind kind = incidentKind(startStep, lastStep(steps, IncidentPhase.CONFIRMED).isPresent());
     Optional<String> replacement = ClosureEvents.replacement(events);
     Optional<LossReview> review = ClosureEvents.lossReview(events);
+    String oldPrimary = startStep.map(step -> step.textField("primary")).orElse(null);
+    Loss loss = loss(steps, events, oldPrimary);
     return new Incident(
         id,
         firstEvent.cluster().orElse(""),
@@ -150,7 +159,7 @@ public final class IncidentProjection {
         state,
         startedAt,
         endedAt,
-        startStep.map(step -> step.textField("primary")).orElse(null),
+        oldPrimary,
         // A promoted node may have died, and another one have taken its place.
         lastStep(steps, IncidentPhase.PUBLISHED)
             .or(() -> promotedStep)
@@ -159,9 +168,9 @@ public final class IncidentProjection {
             .or(() -> replacement)
             .orElse(null),
         writableStep.map(step -> rtoMs(steps, step, startedAt)).orElse(null),
-        rpoBytes(steps),
+        loss.bytes(),
         steps.stream().map(step -> toPhase(step, startedAt)).toList(),
-        lossExcluded(steps),
+        loss.excluded(),
         state == State.BLOCKED ? actsAt(decisiveStep) : null,
         assignee(events),
         startStep
@@ -169,7 +178,7 @@ public final class IncidentProjection {
             .filter(region -> !region.isEmpty())
             .orElse(null),
         replacement.isPresent() && !ClosureEvents.protectionWaitEnded(events),
-        replacement.isPresent() && review.isEmpty() && mayHaveLostCommits(steps, kind),
+        replacement.isPresent() && review.isEmpty() && needsReview(loss, steps, kind),
         review.orElse(null),
         ClientOutage.recorded(events).orElse(null),
         lastStep(steps, IncidentPhase.ORDERED)
@@ -177,16 +186,41 @@ public final class IncidentProjection {
             .orElse(null),
         merge,
         DegradationEvents.degradation(firstEvent).orElse(null),
-        replayWait);
+        replayWait,
+        loss.unverified(),
+        loss.transactions());
+  }
+
+  /** Corrects the estimate of the promotion with what the former primary's WAL has shown. */
+  private static Loss loss(
+      List<Step> steps, List<DomainEvent> events, @Nullable String oldPrimary) {
+    Long bytes = rpoBytes(steps);
+    if (events.stream().anyMatch(WalReportEvents::reportsLoss)) {
+      Long knownBytes = Objects.equals(bytes, 0L) ? null : bytes;
+      return new Loss(knownBytes, false, false, WalReportEvents.lostTransactions(events));
+    }
+    boolean needsInspection =
+        lossAssessmentStep(steps)
+            .filter(step -> Boolean.TRUE.equals(step.event().payload().get("loss_unverified")))
+            .isPresent();
+    if (needsInspection && WalReportEvents.foundNoCommits(events, oldPrimary)) {
+      return new Loss(0L, true, false, 0L);
+    }
+    // No report follows once the node has rejoined or was deleted, so a user must decide.
+    boolean reportExpected =
+        lastStep(steps, IncidentPhase.REJOINED).isEmpty()
+            && !ClosureEvents.protectionWaitEnded(events);
+    return new Loss(bytes, lossExcluded(steps), needsInspection && reportExpected, null);
   }
 
   /**
    * An unknown amount counts as a possible loss, except in a switchover, which waits for the WAL.
    */
-  private static boolean mayHaveLostCommits(List<Step> steps, Kind kind) {
-    Long bytes = rpoBytes(steps);
+  private static boolean needsReview(Loss loss, List<Step> steps, Kind kind) {
+    Long bytes = loss.bytes();
     boolean planned = kind != Kind.FAILOVER && lastStep(steps, IncidentPhase.ORDERED).isPresent();
-    return Boolean.FALSE.equals(lossExcluded(steps)) || (bytes == null ? !planned : bytes > 0);
+    return !loss.unverified()
+        && (Boolean.FALSE.equals(loss.excluded()) || (bytes == null ? !planned : bytes > 0));
   }
 
   private static @Nullable Instant actsAt(Step blockedStep) {

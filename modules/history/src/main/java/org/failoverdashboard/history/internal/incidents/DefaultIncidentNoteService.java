@@ -133,6 +133,11 @@ public final class DefaultIncidentNoteService implements IncidentNoteService {
           "The data loss was already reviewed by %s. Add a note to the incident report instead."
               .formatted(existingReview.get().by().name()));
     }
+    if (incident.lossUnverified()) {
+      throw new InvalidInputException(
+          "",
+          "The former primary's WAL has not been inspected yet. Let the node rejoin, or delete it if it will not return.");
+    }
     if (!incident.lossUnreviewed()) {
       throw new InvalidInputException(
           "", "This incident has no data loss to review. Add a note to its report instead.");

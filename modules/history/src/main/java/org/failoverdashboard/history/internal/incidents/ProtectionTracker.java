@@ -130,7 +130,10 @@ public final class ProtectionTracker {
     return clusterExists ? Optional.empty() : Optional.of("the cluster was deleted");
   }
 
-  /** The SQL function {@code incident_awaits_closure} reads the payload. */
+  /**
+   * The SQL function {@code incident_awaits_closure} reads the payload. A loss that is still
+   * unverified needs a review from this event on.
+   */
   private DomainEvent createEvent(Incident incident, Actor instance, String reason) {
     return new DomainEvent(
         idGenerator.next(),
@@ -140,6 +143,6 @@ public final class ProtectionTracker {
         instance,
         incident.id(),
         reason,
-        Map.of("loss_unreviewed", incident.lossUnreviewed()));
+        Map.of("loss_unreviewed", incident.lossUnreviewed() || incident.lossUnverified()));
   }
 }

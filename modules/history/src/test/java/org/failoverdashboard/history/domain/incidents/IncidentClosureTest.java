@@ -42,6 +42,58 @@ class IncidentClosureTest {
   }
 
   @Test
+  void unverifiedLossAwaitsTheWalReportAndNeedsNoReview() {
+    Incident incident = unverifiedFailover();
+
+    assertThat(incident.lossUnverified()).isTrue();
+    assertThat(incident.lossExcluded()).isFalse();
+    assertThat(incident.lossUnreviewed()).isFalse();
+    assertThat(unverifiedFailover(report("third", 0, false)).lossUnverified()).isTrue();
+  }
+
+  @Test
+  void walWithoutCommitsAfterTheForkRulesOutALoss() {
+    Incident incident = unverifiedFailover(report("old", 0, false), waitEndedEvent());
+
+    assertThat(incident.lossExcluded()).isTrue();
+    assertThat(incident.rpoBytes()).isZero();
+    assertThat(incident.open()).isFalse();
+  }
+
+  @Test
+  void commitsAfterTheForkNeedAReview() {
+    Incident incident = unverifiedFailover(report("old", 100, true), report("old", 112, true));
+
+    assertThat(incident.lossUnverified()).isFalse();
+    assertThat(incident.lossUnreviewed()).isTrue();
+    assertThat(incident.lostTransactions()).isEqualTo(112);
+  }
+
+  @Test
+  void lossNeedsAReviewOnceNoReportCanFollow() {
+    DomainEvent rejoined = events.phaseEvent(id, IncidentPhase.REJOINED, 50, Map.of());
+
+    assertThat(List.of(unverifiedFailover(rejoined), unverifiedFailover(waitEndedEvent())))
+        .allMatch(incident -> incident.lossUnreviewed() && !incident.lossUnverified());
+  }
+
+  @Test
+  void reportedLossOverridesAnEarlierProofAndAnEarlierReview() {
+    Incident incident =
+        project(
+            suspectedEvent(),
+            promotedEvent(Map.of("loss_bytes", 0, "loss_excluded", true)),
+            streamingEvent(),
+            report("old", 1, true),
+            event(ClosureEvents.LOSS_REVIEWED, Map.of()),
+            report("old", 3, true));
+
+    assertThat(incident.lossExcluded()).isFalse();
+    assertThat(incident.rpoBytes()).isNull();
+    assertThat(incident.lossUnreviewed()).isTrue();
+  }
+
+  @Test
   void switchoverWithoutLossEstimateNeedsNoDataLossReview() {
     Incident incident =
         project(
@@ -185,6 +237,25 @@ class IncidentClosureTest {
 
   private Incident failover(Map<String, Object> loss) {
     return project(suspectedEvent(), promotedEvent(loss), streamingEvent());
+  }
+
+  private Incident unverifiedFailover(DomainEvent... later) {
+    DomainEvent promoted =
+        promotedEvent(Map.of("loss", "unknown", "loss_excluded", false, "loss_unverified", true));
+    return project(
+        Stream.concat(Stream.of(suspectedEvent(), promoted, streamingEvent()), Stream.of(later))
+            .toArray(DomainEvent[]::new));
+  }
+
+  private DomainEvent report(String node, int transactions, boolean lost) {
+    return event(
+        WalReportEvents.TYPE,
+        Map.of(
+            "node", node, "transactions", transactions, "complete", true, "loss_unreviewed", lost));
+  }
+
+  private DomainEvent waitEndedEvent() {
+    return event(ClosureEvents.PROTECTION_WAIT_ENDED, Map.of());
   }
 
   private DomainEvent suspectedEvent() {
