@@ -24,7 +24,7 @@ RESTORE_STALL_SECONDS=300               # time limit for a restored server to ge
 ARCHIVE_SECONDS=60                      # time limit for archiving the remaining WAL before the rejoin
 STOP_SECONDS=180                        # time limit for a fast shutdown, after which an immediate one follows
 SAVE_DIRECTORY=                         # for the diverged WAL and the server log; defaults to ~postgres/rejoin-saved
-SAVE_DAYS=30                            # a later rejoin deletes what was saved there more than this many days ago
+SAVE_DAYS=30                            # after this many days, a later rejoin deletes saved data, unless it may hold lost commits
 REPORT_ROWS=100000                      # maximum number of lost rows to report; 0: no row values leave this host
 REPORT_SECONDS=300                      # time limit for reading the lost rows of one database
 UNIT=                                   # systemd unit, if it is not found automatically
@@ -1465,14 +1465,20 @@ save_logs() {
   done < <(printf '%s\n' "$newest" "$debian_log" "$DATA"/{*.log,logfile})
 }
 
+# Deletes only WAL without commits. This host cannot know whether a user has reviewed the others.
+expire_saved() {
+  [ ! -d "$SAVE_DIRECTORY" ] ||
+    as_postgres find "$SAVE_DIRECTORY" -mindepth 1 -maxdepth 1 -name 'diverged-*Z-*' -mmin "+$((SAVE_DAYS * 1440))" \
+      -exec grep -qs '^{"type":"totals","transactions":0,' {}/report.jsonl \; \
+      ! -exec grep -q '^{"type":"gap"' {}/report.jsonl \; -exec rm -rf {} +
+}
+
 # Saves what pg_rewind would destroy, and links it as $saved_link. Its file no-rewind says why that is incomplete.
 save_diverged() {
   local first last no_rewind='' saving=$SAVE_DIRECTORY/incomplete-${state##*-} saved
   last=$(last_segment)
   [ "$diverged" -le $(((last + 1) * segment_size)) ] || return 0 # it is merely behind
-  [ ! -d "$SAVE_DIRECTORY" ] ||
-    as_postgres find "$SAVE_DIRECTORY" -mindepth 1 -maxdepth 1 -name 'diverged-*Z-*' -mmin "+$((SAVE_DAYS * 1440))" -exec rm -rf {} + ||
-    say "warning: cannot delete expired data in $SAVE_DIRECTORY"
+  expire_saved || say "warning: cannot delete expired data in $SAVE_DIRECTORY"
   { as_postgres rm -rf "$saving" && as_postgres mkdir -p -m 700 "$saving"{,/wal,/log,/work}; } || save_failed 'the diverged WAL'
   # Transactions that committed after the fork may have begun before it.
   for ((first = last + 1; first > 1 && first * segment_size > diverged - (64 << 20); first--)); do
@@ -1501,7 +1507,7 @@ save_diverged() {
 # event that viewers can read, so padding comes first.
 send_report() {
   say "saved the diverged WAL, control data and server log in $(readlink "$saved_link") \
-($(($(kilobytes "$saved_link/") >> 10)) MB, kept for at least $SAVE_DAYS days)"
+($(($(kilobytes "$saved_link/") >> 10)) MB, kept for at least $SAVE_DAYS days; with lost commits, until you delete it)"
   [ ! -t 1 ] || return 0
   exec 2>&1 # ssh could otherwise mix later errors into these lines
   printf 'rejoin-report: %2000s\n' ''
@@ -1558,6 +1564,9 @@ list_transactions() {
       return json
     }
     BEGIN { printf "" > "files"; printf "" > "xids"; printf "" > "../transactions.jsonl" }
+    # A server that starts again runs without its standbys, so its clients have time to cancel their waits.
+    type == "CHECKPOINT_SHUTDOWN" { restarted = 1 }
+    type ~ /^COMMIT/ && sortable(at) < sortable(diverged) { restarted = 0 }
     file ~ /\/(2619|2840|3429)$/ || type == "INPLACE" || type == "MESSAGE" && /prefix "failover-dashboard"|message size/ { internal[xid]; next }
     file != "" { add(xid, file, type ~ /INSERT/ ? 1 : type == "DELETE" ? 3 : 2, count); next }
     type ~ /^(COMMIT|ABORT)(_PREPARED)?$/ {
@@ -1570,6 +1579,7 @@ list_transactions() {
         if (!(changed[i] in all)) { all[changed[i]]; print changed[i] > "files" }
         for (k = 1; k <= 3; k++) add("total", changed[i], k, counts[xid, changed[i], k])
       }
+      if (restarted && !kept_running++) print "{\"type\":\"kept_running\"}"
       time = found("[0-9]+-[0-9]+-[0-9]+ [0-9:.]+"); sub(/ /, "T", time)
       line = "{\"type\":\"transaction\",\"xid\":" xid ",\"lsn\":\"" at "\",\"time\":\"" time "Z\",\"changes\":[" take(xid, "") "]}"
       print line > "../transactions.jsonl"
@@ -1830,12 +1840,13 @@ can_keep_beside() { # PLACE
   [[ $1 != "$DATA"/* ]] && ! mountpoint -q "$1" && [ "$(stat -c %d "$1")" = "$(stat -c %d "$parent")" ] && as_postgres test -w "$parent"
 }
 
-# Deletes previous data after SAVE_DAYS, and also if it is not unique and newer data needs its name.
+# Deletes previous data after SAVE_DAYS, and also if it is redundant or saved and newer data needs its name. Unique data
+# may be the only copy of lost rows, so only a user deletes it.
 expire_old_data() {
   local place old
   for place in "${places[@]}"; do
     for old in "$place".old{,-*} "$place"/.rejoin-old/*; do
-      [ -f "$old/$old_marker" ] || continue
+      grep -qsxE 'redundant|saved|behind' "$old/$old_marker" || continue
       [ -n "$(find "$old/$old_marker" -mmin "+$((SAVE_DAYS * 1440))")" ] ||
         { [[ $old_data =~ ^(saved|unique)$ ]] && grep -qxE 'redundant|saved' "$old/$old_marker"; } || continue
       # The marker goes last, so that the next run recognizes the rest.
@@ -1859,7 +1870,7 @@ old_directory() { # PLACE
 
 # Unique data is always kept. Other usable data is kept if that is possible outside the data directory.
 installation_plan() {
-  local link place keep=yes suffix=.old stamp
+  local link place keep=yes suffix=.old stamp kind=$old_data
   stamp=$(date -u +%Y%m%dT%H%M%SZ)-$$
   for place in "${places[@]}"; do
     if is_plain_wal_directory "$place"; then continue; fi
@@ -1867,7 +1878,9 @@ installation_plan() {
     [ "$old_data" = unique ] || can_keep_beside "$place" || keep=''
   done
   [[ $old_data != useless && ($old_data != redundant || $suffix == .old) ]] || keep=''
-  echo "$old_data ${old_version:-$version}"
+  # A server that only fell behind has no rows of its own, although the WAL to prove that is gone.
+  if [ "$old_data" = unique ] && is history behind; then kind=behind; fi
+  echo "$kind ${old_version:-$version}"
   for link in "${!places[@]}"; do printf '%s\t%s\t%s\n' "$link" "${places[$link]}" "$(old_directory "${places[$link]}")"; done
 }
 
@@ -1949,7 +1962,8 @@ complete_installation() {
   is_there "$DATA/pg_stat_tmp" || as_postgres mkdir -m 700 "$DATA/pg_stat_tmp"
   if [ "${old_directories[.]}" != "$DATA/.rejoin-gone" ]; then
     make_startable
-    say "the previous data is in ${old_directories[.]}$([ "$old_data" != unique ] || echo ', and may hold rows that the source lacks')"
+    say "the previous data is in ${old_directories[.]}$([[ ! $old_data =~ ^(unique|behind)$ ]] || echo ', and may hold rows that the source lacks')"
+    [ "$old_data" != unique ] || say 'no later copy deletes it. Delete it when you no longer need it'
   fi
   configure_standby
   mark_usable
