@@ -211,6 +211,23 @@ class ViewCommandsTest extends ClientFixture {
   }
 
   @Test
+  void historyShowsNoLossOnlyWithProof() {
+    respond(
+        "/incidents",
+        """
+        200 {'items':[
+         {'cluster':'isolated','loss_excluded':false,'loss_unverified':true},
+         {'cluster':'inspected','loss_excluded':false,'lost_transactions':112},
+         {'cluster':'exempt','loss_excluded':true,'rpo_bytes':null}]}
+        """);
+    run(0, "history");
+    assertThat(out)
+        .containsPattern("isolated .*not yet ruled out")
+        .containsPattern("inspected .*at least 112 transactions")
+        .containsPattern("exempt .*possible");
+  }
+
+  @Test
   void degradedNetworkIsNotShownAsHealthy() {
     String cluster =
         """

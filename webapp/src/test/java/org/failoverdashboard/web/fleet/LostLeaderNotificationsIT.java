@@ -6,11 +6,13 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import org.failoverdashboard.fixtures.Eventually;
+import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.ChannelTranscript;
+import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +35,11 @@ final class LostLeaderNotificationsIT {
     Eventually.holds(
         "no open alerts",
         Duration.ofMinutes(2),
-        () -> FLEET.awaitLeader().client().get("/api/v1/alerts").path("open").isEmpty());
+        () -> {
+          DashboardClient client = FLEET.awaitLeader().client();
+          RunningSystem.reviewLosses(client);
+          return client.get("/api/v1/alerts").path("open").isEmpty();
+        });
   }
 
   @Test
@@ -56,6 +62,8 @@ final class LostLeaderNotificationsIT {
       lost.clientProxy().heal();
       FLEET.heal();
       transcript.await("Resolved: orders");
+      // The lab's rejoin command does not inspect the WAL.
+      transcript.await("Review the loss");
 
       assertThat(writer.lostRows(promoted)).isEmpty();
       // The new leader may finish the failover before it has sent the failure.
@@ -66,10 +74,11 @@ final class LostLeaderNotificationsIT {
           Warning: orders: %1$s replaced %2$s as primary: N s without writes, data loss not yet ruled out. Writes work.
           Warning: Failover Dashboard instance %3$s is unresponsive
           Resolved: Failover Dashboard instance %3$s sends heartbeats again
-          Resolved: orders: Every standby streams from the new primary. Writes work.
           """
               .formatted(promoted.name(), lost.name(), leader.name());
-      assertThat(transcript.headlines()).isIn(failure + rest, rest);
+      assertThat(transcript.headlines().replace(failure, ""))
+          .startsWith(rest)
+          .contains("Resolved: orders: Every standby streams from the new primary. Writes work.");
     }
   }
 

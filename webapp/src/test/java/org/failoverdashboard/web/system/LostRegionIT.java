@@ -73,6 +73,8 @@ final class LostRegionIT {
           .allSatisfy((channel, headlines) ->
               assertThat(headlines)
                   .as(channel)
+                  // The lab's rejoin command does not inspect the WAL.
+                  .filteredOn(it -> !it.contains("Review the loss"))
                   // Updates follow if failovers were still running at the first message.
                   .hasSizeLessThanOrEqualTo(4)
                   .filteredOn(it -> !it.startsWith("Update: Region eu-central-1"))
@@ -131,10 +133,12 @@ final class LostRegionIT {
               Writes work in orders. Failed over with data loss not yet ruled out: orders.
               Resolved: Region eu-central-1 responds again, with 2 of 2 nodes. Writes work in catalog, orders.
               """;
-      // The resolution repeats the failover if the former primary is still rejoining.
+      // The resolution repeats the failover if the former primary is still rejoining. A review is
+      // due afterward, because the lab's rejoin command does not inspect the WAL.
       String headlines =
           transcript
               .headlines()
+              .replaceAll(".*Review the loss.*\n| Data may be lost in orders\\.", "")
               .replaceFirst(" Failed over with [a-z ]+: orders\\.\n\\z", "\n");
       assertThat(headlines)
           .isIn(

@@ -161,7 +161,10 @@ public final class RunningSystem {
 
   /** Reviews all data loss, so that its banners and alerts do not affect later tests. */
   public void reviewLosses() {
-    DashboardClient client = dashboard.client();
+    reviewLosses(dashboard.client());
+  }
+
+  public static void reviewLosses(DashboardClient client) {
     for (JsonNode incident : client.get("/api/v1/incidents?limit=100").path("items")) {
       if (incident.path("loss_unreviewed").asBoolean()) {
         String path = "/api/v1/incidents/" + incident.path("id").asText() + "/loss-review";
