@@ -24,6 +24,15 @@ public final class RunningSystemReset implements AfterAllCallback {
           }
           system.dismissDependents();
           system.dashboard().awaitHealthy();
+          system.awaitCondition(
+              "the result of each unverified loss",
+              () ->
+                  !system
+                      .dashboard()
+                      .client()
+                      .get("/api/v1/incidents?limit=100")
+                      .findValuesAsText("loss_unverified")
+                      .contains("true"));
           system.reviewLosses();
           assertThat(inventory.lines())
               .as("the inventory after " + context.getDisplayName())
