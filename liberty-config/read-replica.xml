@@ -6,8 +6,8 @@
   <variable name="failover.replica.user" defaultValue="${failover.db.user}"/>
   <variable name="failover.replica.password" defaultValue="${failover.db.password}"/>
 
-  <dataSource id="replica" jndiName="jdbc/replica" isolationLevel="TRANSACTION_READ_COMMITTED" validationTimeout="2s">
-    <jdbcDriver libraryRef="postgresql"/>
+  <dataSource id="replica" jndiName="jdbc/replica" isolationLevel="TRANSACTION_READ_COMMITTED" validationTimeout="2s"
+              type="javax.sql.ConnectionPoolDataSource" jdbcDriverRef="controlDriver">
     <connectionManager minPoolSize="0" maxPoolSize="10" connectionTimeout="2s" maxIdleTime="10m" purgePolicy="EntirePool"/>
     <properties.postgresql
         serverName="${failover.replica.host}"
@@ -20,7 +20,6 @@
         connectTimeout="2s"
         loginTimeout="2s"
         socketTimeout="5s"
-        socketFactory="org.failoverdashboard.jdbc.PromptCloseSockets"
         tcpKeepAlive="true"
         readOnly="true"
         prepareThreshold="${failover.db.prepare.threshold}"

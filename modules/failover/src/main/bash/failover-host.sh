@@ -81,7 +81,7 @@ check_space() {
 # login PEER PARAMETERS STATEMENT
 login() {
   is_peer "$1" || die "$1 is not among the PEERS in $settings"
-  as_postgres timeout 9 psql -w -XAtq -d "$2 host=${1%:*} port=${1##*:} connect_timeout=6" -c "$3" >/dev/null
+  as_client "$2" timeout 9 psql -w -XAtq -d "$2 host=${1%:*} port=${1##*:} connect_timeout=6" -c "$3" >/dev/null
 }
 
 check_rewind() {
@@ -96,7 +96,7 @@ check_streaming() {
   is_peer "$1" || return 77
   local psql=(timeout 9 psql -w -XAtq -h "$(sed -n 5p "$DATA/postmaster.pid" 2>/dev/null)" -p "$port" -d postgres)
   as_postgres "${psql[@]}" -c SELECT >/dev/null || return 77
-  as_postgres "${psql[@]}" -v ON_ERROR_STOP=1 >/dev/null \
+  as_client "$REPLICATION" "${psql[@]}" -v ON_ERROR_STOP=1 >/dev/null \
     -v "options=host=${1%:*} port=${1##*:} connect_timeout=6 target_session_attrs=any dbname=replication replication=true hostaddr=" <<'SQL'
 SET search_path = pg_catalog;
 SELECT CASE WHEN c !~ '^postgres(ql)?://' THEN c || ' ' || :'options'

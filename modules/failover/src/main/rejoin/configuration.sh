@@ -46,6 +46,7 @@ standby_settings() {
   [ -z "$names" ] || printf "synchronous_standby_names = '%s'\n" "${names//\"\"/\"}"
   case $commit in '' | unset) ;; *) setting synchronous_commit "$commit" ;; esac
   [[ $REPLICATION == *dbname* ]] || conninfo+=' dbname=postgres' # needed only for slot synchronization
+  [[ $REPLICATION =~ verify-full|require_auth ]] || ((version < 16)) || conninfo+=' require_auth=!password'
   setting primary_conninfo "$conninfo"
   setting primary_slot_name "$SLOT"
 }

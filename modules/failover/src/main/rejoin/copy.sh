@@ -25,7 +25,7 @@ base_backup() {
     options+=(-S "$SLOT")
   fi
   # shellcheck disable=SC2086 # several options
-  output=$(as_postgres env LC_ALL=C "$BIN/pg_basebackup" -d "$timeouts $upstream application_name=rejoin.sh" "${options[@]}" $COPY_OPTIONS 2>&1) ||
+  output=$(as_client "$REPLICATION" env LC_ALL=C "$BIN/pg_basebackup" -d "$timeouts $upstream application_name=rejoin.sh" "${options[@]}" $COPY_OPTIONS 2>&1) ||
     fail "the copy failed: $(grep -m 1 ' error: ' <<<"$output" || head -n 1 <<<"$output")."
 }
 

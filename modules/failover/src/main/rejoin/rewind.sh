@@ -45,7 +45,7 @@ run_pg_rewind() {
   [ -z "$(configured restore_command)" ] || options+=(--restore-target-wal)
   say "rewinding $DATA"
   { record_rewind && mark_unusable; } || fail "cannot write the rewind marker to $DATA/PG_VERSION. Free disk space. Nothing was rewound."
-  output=$(cd "$DATA" && as_postgres env LC_ALL=C PGOPTIONS="$(without_timeouts)" "$BIN/pg_rewind" -D "$DATA/.rejoin-new" \
+  output=$(cd "$DATA" && as_client "$REWIND" env LC_ALL=C PGOPTIONS="$(without_timeouts)" "$BIN/pg_rewind" -D "$DATA/.rejoin-new" \
     --source-server="$timeouts $REWIND $address" "${options[@]}" 2>&1) || status=$?
   grep -vE 'copied$|: reading ' <<<"$output" || true
   [ "$status" != 0 ] || return 0

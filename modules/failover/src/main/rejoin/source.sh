@@ -10,9 +10,16 @@ set_source() { # HOST PORT APPLICATION_NAME
   [[ $REPLICATION == *application_name* ]] || upstream+=" application_name=$(quoted "$3")"
 }
 
+# as_client PARAMETERS COMMAND...: runs a program that logs in to another host. From version 16 on, libpq then sends no
+# password in clear text, unless the parameters verify the host or have their own require_auth. The variable is not
+# exported, because a server that this script starts would apply it to its users' foreign servers.
+as_client() {
+  if [[ $1 == *verify-full* ]]; then as_postgres "${@:2}"; else as_postgres env 'PGREQUIREAUTH=!password' "${@:2}"; fi
+}
+
 # dbname=replication makes psql use the same .pgpass entry as a standby (manual, 34.16).
 as_upstream() {
-  as_postgres env PGOPTIONS='-c default_transaction_read_only=off' \
+  as_client "$REPLICATION" env PGOPTIONS='-c default_transaction_read_only=off' \
     psql -w -XAtq -F ' ' -v ON_ERROR_STOP=1 -d "$timeouts $upstream dbname=replication replication=true" -c "$@"
 }
 
@@ -27,7 +34,7 @@ without_timeouts() {
 
 # With the default search_path, a user's function could run in place of a built-in one.
 as_rewind() {
-  [ -n "$REWIND" ] && as_postgres env PGOPTIONS="$(without_timeouts)" timeout --foreground 120 \
+  [ -n "$REWIND" ] && as_client "$REWIND" env PGOPTIONS="$(without_timeouts)" timeout --foreground 120 \
     psql -w -XAtq -v ON_ERROR_STOP=1 -d "$timeouts $REWIND $address" -c 'set search_path = pg_catalog, pg_temp' -c "$@"
 }
 
@@ -90,7 +97,7 @@ reserve_wal() {
   state=$(as_upstream "READ_REPLICATION_SLOT \"$SLOT\"" 2>/dev/null || true) # from version 15 on
   [ "$state" != 'physical  ' ] || as_upstream "DROP_REPLICATION_SLOT \"$SLOT\"" || true
   as_upstream "CREATE_REPLICATION_SLOT \"$SLOT\" PHYSICAL RESERVE_WAL" >/dev/null 2>&1 || true # it may already exist
-  if ! as_postgres "$BIN/pg_receivewal" -d "$upstream" --slot="$SLOT" --create-slot --if-not-exists; then
+  if ! as_client "$REPLICATION" "$BIN/pg_receivewal" -d "$upstream" --slot="$SLOT" --create-slot --if-not-exists; then
     say "cannot create slot $SLOT on $primary. The standby will stream without a slot."
     SLOT=
   fi

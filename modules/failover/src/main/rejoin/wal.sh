@@ -83,7 +83,7 @@ fetch_segment() { # SEGMENT BYTES
   as_postgres mkdir "$directory"
   # pg_receivewal starts after the last file in its directory. Without a slot, it never acknowledges a commit.
   as_postgres truncate -s "$segment_size" "$directory/$(wal_name "$((16#${name:0:8})) $no_end" $(($1 - 1)))"
-  if output=$(as_postgres env LC_ALL=C timeout --foreground 600 "$BIN/pg_receivewal" -w -d "$timeouts $upstream application_name=rejoin.sh" \
+  if output=$(as_client "$REPLICATION" env LC_ALL=C timeout --foreground 600 "$BIN/pg_receivewal" -w -d "$timeouts $upstream application_name=rejoin.sh" \
     -D "$directory" --no-loop --no-sync --endpos="$(format_lsn $(($1 * segment_size + $2 - 1)))" 2>&1); then
     for file in "$directory/$name"{,.partial}; do
       if [ -e "$file" ] && as_postgres ln "$file" "$scratch/source-wal"; then return; fi

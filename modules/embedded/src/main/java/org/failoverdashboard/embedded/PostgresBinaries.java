@@ -13,6 +13,7 @@ import java.util.Optional;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.compressors.xz.XZCompressorInputStream;
+import org.failoverdashboard.jdbc.PasswordProtection;
 
 /**
  * Locates the PostgreSQL binaries: the bundled ones, unless the settings name another installation.
@@ -70,7 +71,7 @@ record PostgresBinaries(Path home) {
     return ChildProcess.start(
         settings.user(),
         command,
-        Map.of("LC_ALL", "C", "PGPASSWORD", ""),
+        Map.of("LC_ALL", "C", "PGPASSWORD", "", "PGREQUIREAUTH", PasswordProtection.NO_CLEAR_TEXT),
         Path.of("/"),
         settings.log());
   }

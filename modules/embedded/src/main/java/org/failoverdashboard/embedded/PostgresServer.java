@@ -15,6 +15,7 @@ import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
+import org.failoverdashboard.jdbc.PasswordProtection;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -229,6 +230,7 @@ public final class PostgresServer implements AutoCloseable {
     properties.setProperty("connectTimeout", "5");
     properties.setProperty("sslmode", "disable");
     properties.setProperty("gssEncMode", "disable");
+    properties.setProperty("requireAuth", PasswordProtection.NO_CLEAR_TEXT);
     return DriverManager.getConnection(jdbcUrl(database), properties);
   }
 
@@ -238,6 +240,7 @@ public final class PostgresServer implements AutoCloseable {
     source.setUrl(jdbcUrl("postgres"));
     source.setUser(settings.superuser());
     source.setPassword(settings.password());
+    source.setRequireAuth(PasswordProtection.NO_CLEAR_TEXT);
     return source;
   }
 

@@ -46,6 +46,16 @@ public final class MultiHostDataSource extends PGSimpleDataSource
   @Override
   public Connection getConnection(@Nullable String user, @Nullable String password)
       throws SQLException {
+    setRequireAuth(PasswordProtection.requiredAuthentication(getSslMode()));
+    try {
+      return connectToAnyHost(user, password);
+    } catch (SQLException failure) {
+      throw PasswordProtection.explain(failure, "FAILOVER_DB_TLS");
+    }
+  }
+
+  private Connection connectToAnyHost(@Nullable String user, @Nullable String password)
+      throws SQLException {
     // Liberty sets the whole list as one server name, so only the URL has the separate hosts.
     String[] urlParts = getUrl().substring(URL_PREFIX.length()).split("/", 2);
     List<String> hosts = List.of(urlParts[0].split(",", -1));

@@ -24,6 +24,7 @@ import org.failoverdashboard.embedded.EmbeddedServerException;
 import org.failoverdashboard.embedded.FileOperations;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.group.domain.Stagnation;
+import org.failoverdashboard.jdbc.PasswordProtection;
 
 /**
  * Replaces a member's data with that of the primary, by pg_rewind or pg_basebackup. It works beside
@@ -181,7 +182,11 @@ record Rebuild(
         ChildProcess.start(
             settings().user(),
             List.of(command),
-            Map.of("LC_ALL", "C", "PGPASSWORD", "", "PGOPTIONS", "-c wal_sender_timeout=1min"),
+            Map.of(
+                "LC_ALL", "C",
+                "PGPASSWORD", "",
+                "PGREQUIREAUTH", PasswordProtection.NO_CLEAR_TEXT,
+                "PGOPTIONS", "-c wal_sender_timeout=1min"),
             Path.of("/"),
             settings().log());
     while (!process.awaitExit(POLL_INTERVAL)) {

@@ -15,6 +15,7 @@ import org.failoverdashboard.embedded.ControlDatabaseRoles;
 import org.failoverdashboard.embedded.FileOperations;
 import org.failoverdashboard.embedded.InstallationSecrets;
 import org.failoverdashboard.embedded.PostgresSettings;
+import org.failoverdashboard.jdbc.PasswordProtection;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.postgresql.util.PSQLState;
 
@@ -100,6 +101,7 @@ public record SuperuserLogin(PostgresSettings settings) {
     source.setUrl(
         "jdbc:postgresql://127.0.0.1:%d/%s?sslmode=disable&gssEncMode=disable"
             .formatted(port, database));
+    source.setRequireAuth(PasswordProtection.NO_CLEAR_TEXT);
     source.setOptions("-c synchronous_commit=local");
     source.setSocketTimeout((int) timeout.toSeconds());
     return source;

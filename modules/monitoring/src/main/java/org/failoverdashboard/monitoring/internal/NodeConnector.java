@@ -16,11 +16,11 @@ import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.postgres.SessionSettings;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.jdbc.PromptCloseSockets;
+import org.failoverdashboard.jdbc.ServerSessions;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.postgresql.Driver;
 
 /** Opens direct, unpooled connections to monitored servers. */
 final class NodeConnector {
@@ -55,7 +55,6 @@ final class NodeConnector {
           .replace("{source}", ServerSettingsSql.COMMIT_SOURCE_SQL);
 
   private final Inventory inventory;
-  private final Driver driver = new Driver();
   private final SaltedPasswordCache salted = new SaltedPasswordCache();
 
   NodeConnector(Inventory inventory) {
@@ -120,11 +119,7 @@ final class NodeConnector {
             + node.address()
             + "/"
             + URLEncoder.encode(database, StandardCharsets.UTF_8);
-    Connection connection = salted.runLogin(() -> driver.connect(url, properties));
-    if (connection == null) {
-      throw new SQLException("invalid PostgreSQL address: " + node.address(), "08001");
-    }
-    return connection;
+    return salted.runLogin(() -> ServerSessions.open(url, properties));
   }
 
   private static Connection configureSession(Connection connection) throws SQLException {

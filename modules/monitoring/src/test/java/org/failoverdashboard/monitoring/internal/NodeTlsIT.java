@@ -1,6 +1,7 @@
 package org.failoverdashboard.monitoring.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.io.IOException;
@@ -19,7 +20,9 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,6 +67,38 @@ class NodeTlsIT {
     }
     monitored.restartMonitoring();
     monitored.heal();
+  }
+
+  @Test
+  void sendsPasswordInClearTextOnlyToVerifiedServer() throws Exception {
+    LabNode standby = monitored.standby();
+    Node node = monitored.inventory.cluster().nodes().stream()
+        .filter(it -> it.name().equals(standby.name()))
+        .findFirst()
+        .orElseThrow();
+    NodeConnector connector = new NodeConnector(monitored.inventory);
+    Path file = standby.server().dataDirectory().resolve("pg_hba.conf");
+    String rules = Files.readString(file);
+    String user = monitored.inventory.credentials(node.id()).user();
+    Files.writeString(file, "host all " + user + " all password\n" + rules);
+    monitored.execute(standby, "select pg_reload_conf()", "select pg_sleep(0.2)");
+    try {
+      connector.openWithLongTimeout(node).close();
+
+      monitored.inventory.setTls(new ServerTls(Mode.VERIFY_CA, Optional.of(caFile)));
+      SQLException failure =
+          catchThrowableOfType(SQLException.class, () -> connector.openWithLongTimeout(node));
+      assertThat(failure.getMessage()).contains("FAILOVER_NODES_TLS=verify-full");
+      assertThat(ConnectionFailureClassifier.classify(failure).kind())
+          .isEqualTo(FailureKind.AUTHENTICATION);
+
+      Files.writeString(file, "host all " + user + " all trust\n" + rules);
+      monitored.execute(standby, "select pg_reload_conf()", "select pg_sleep(0.2)");
+      connector.openWithLongTimeout(node).close();
+    } finally {
+      Files.writeString(file, rules);
+      monitored.execute(standby, "select pg_reload_conf()");
+    }
   }
 
   @Test

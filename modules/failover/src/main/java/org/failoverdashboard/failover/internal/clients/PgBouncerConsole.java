@@ -16,10 +16,10 @@ import java.util.stream.Stream;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.jdbc.ServerSessions;
 import org.failoverdashboard.regions.api.inventory.ClientRouting.Pooler;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.postgresql.Driver;
 
 /** A connection to the admin console of PgBouncer. Not thread-safe. */
 final class PgBouncerConsole implements AutoCloseable {
@@ -80,14 +80,8 @@ final class PgBouncerConsole implements AutoCloseable {
     properties.setProperty("ApplicationName", "failover-dashboard");
     properties.setProperty("connectTimeout", String.valueOf(TIMEOUT_SECONDS));
     properties.setProperty("socketTimeout", String.valueOf(TIMEOUT_SECONDS));
-    return Objects.requireNonNull(
-        new Driver()
-            .connect(
-                "jdbc:postgresql://"
-                    + address
-                    + "/"
-                    + URLEncoder.encode(login.database(), StandardCharsets.UTF_8),
-                properties));
+    String database = URLEncoder.encode(login.database(), StandardCharsets.UTF_8);
+    return ServerSessions.open("jdbc:postgresql://" + address + "/" + database, properties);
   }
 
   /** Returns the declared databases that exist. */

@@ -11,16 +11,14 @@ import org.failoverdashboard.common.errors.InvalidInputException;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.common.postgres.SessionSettings;
+import org.failoverdashboard.jdbc.ServerSessions;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.postgresql.Driver;
 
 /** Opens short-lived JDBC connections to nodes for discovery, validation and setup. */
 final class ServerConnector {
   private static final String TIMEOUT_SECONDS = "3";
-
-  private final Driver driver = new Driver();
 
   /**
    * @throws SQLException if the connection fails
@@ -42,11 +40,7 @@ final class ServerConnector {
     properties.setProperty("preferQueryMode", "extendedForPrepared");
     String url =
         "jdbc:postgresql://" + address + "/" + URLEncoder.encode(credentials.database(), UTF_8);
-    Connection connection = driver.connect(url, properties);
-    if (connection == null) {
-      throw new SQLException("invalid PostgreSQL address: " + address, "08001");
-    }
-    return connection;
+    return ServerSessions.open(url, properties);
   }
 
   /**
