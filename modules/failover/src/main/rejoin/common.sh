@@ -1,5 +1,8 @@
 # Messages, settings and file helpers.
 
+# Configuration files and names can have any encoding. In a UTF-8 locale, grep and sed skip lines with invalid bytes.
+export LC_ALL=C
+
 say() { printf 'rejoin: %s\n' "$*"; }
 die() { say "$*" >&2; exit 1; }
 

@@ -18,7 +18,7 @@ SELECT name, coalesce(f.sourcefile ~ '/postgresql[.]auto[.]conf$', false),
        replace(replace(replace(replace(replace(value, '\', '\\'), '''', ''''''), E'\n', '\n'), E'\r', '\r'), E'\t', '\t')
   FROM (SELECT lower(name) AS name, source, context,
                CASE WHEN vartype = 'string' OR name ~ '^tcp_' THEN reset_val ELSE current_setting(name) END AS running FROM pg_settings) s
-  FULL JOIN (SELECT DISTINCT ON (1) lower(name) AS name, setting, sourcefile FROM pg_file_settings
+  FULL JOIN (SELECT DISTINCT ON (1) lower(name collate "C") AS name, setting, sourcefile FROM pg_file_settings
               WHERE error IS NULL ORDER BY 1, seqno DESC) f USING (name),
        LATERAL (SELECT CASE
          WHEN source IN ('configuration file', 'command line') OR name IN ('max_connections', 'max_worker_processes', 'max_wal_senders',

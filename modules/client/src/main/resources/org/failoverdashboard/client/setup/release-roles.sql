@@ -58,5 +58,5 @@ BEGIN
        AND (rolname = 'failover_rewind' OR oid IN (SELECT member FROM pg_auth_members WHERE roleid = to_regrole('failover_act'))));
   PERFORM set_config('failover.report', report::text, true);
 END $$;
-SELECT translate(unnest(current_setting('failover.report')::text[]), E'\r\n', '  ');
+SELECT regexp_replace(unnest(current_setting('failover.report')::text[]), E'[\r\n]', ' ', 'g');
 :end;

@@ -25,9 +25,9 @@ configured() { as_owner "$bin/postgres" -D "$data" -c "config_file=$config" -C "
 saved() { [ ! -e "${2:-$settings}" ] || as_owner bash -c '. "$2"; echo "${!1-}"' - "$1" "${2:-$settings}"; }
 
 # Runs standard input. Some statements hold passwords, and a repair must work while commits are blocked. The options
-# also override what the owner of a database has set for it.
+# also override what the owner of a database has set for it. SQL_ASCII passes names and settings in any encoding.
 sql() {
-  as_owner env PGCONNECT_TIMEOUT=5 PGCLIENTENCODING=UTF8 PGOPTIONS='-c log_statement=none -c log_min_error_statement=panic
+  as_owner env PGCONNECT_TIMEOUT=5 PGCLIENTENCODING=SQL_ASCII PGOPTIONS='-c log_statement=none -c log_min_error_statement=panic
     -c log_min_duration_statement=-1 -c synchronous_commit=local -c lock_timeout=5s -c client_min_messages=error -c search_path=pg_catalog
     -c standard_conforming_strings=on' \
     "$bin/psql" -w -XAtq -F $'\t' -v ON_ERROR_STOP=1 -v VERBOSITY=terse -h "$(socket_directory)" -p "$PORT" "$@"

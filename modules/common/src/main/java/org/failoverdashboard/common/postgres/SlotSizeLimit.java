@@ -29,7 +29,7 @@ public record SlotSizeLimit(long managedBytes, boolean setByUser) {
       entries as (
         select distinct on (auto) auto, setting, auto and setting ~ '^[0-9]{1,18}B$' as managed
         from (select *, sourcefile ~ '/postgresql[.]auto[.]conf$' as auto from files) entry
-        where lower(name) = 'max_slot_wal_keep_size' order by auto, seqno desc)
+        where lower(name collate "C") = 'max_slot_wal_keep_size' order by auto, seqno desc)
       select coalesce((select rtrim(setting, 'B')::bigint from entries where managed), 0),
              source = 'command line'
                or exists (select from entries where not managed and (auto or setting <> '-1'))

@@ -61,6 +61,10 @@ public record Finding(
       return this == FORBIDS_BOTH || this == FORBIDS_FAILOVER;
     }
 
+    public boolean preventsReadiness() {
+      return forbidsFailover() || this == HOLDS_WRITES_UP;
+    }
+
     public boolean forbidsSwitchover() {
       return this == FORBIDS_BOTH || this == FORBIDS_SWITCHOVER;
     }

@@ -199,9 +199,12 @@ public record Readiness(
     return blockers().isEmpty();
   }
 
-  /** Returns the cluster-wide findings that make it not ready, most severe first. */
+  /** Returns the cluster-wide findings and failed checks that make it not ready, most severe first. */
   public List<Finding> blockers() {
-    return clusterBlockers(it -> it.forbidsFailover() || it == Severity.HOLDS_WRITES_UP);
+    return Stream.concat(
+            clusterBlockers(Severity::preventsReadiness).stream(),
+            unverified.stream().filter(it -> it.severity().preventsReadiness()))
+        .toList();
   }
 
   /**

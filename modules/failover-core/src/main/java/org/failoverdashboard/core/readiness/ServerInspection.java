@@ -96,6 +96,11 @@ public record ServerInspection(
     public static Fact unverified(String checks, String reason, String grants) {
       return new Fact(Kind.UNVERIFIED, checks, reason, grants);
     }
+
+    /** Records that the query of these checks failed, although the role has its privileges. */
+    public static Fact failedQuery(String checks, String error) {
+      return new Fact(Kind.FAILED_QUERY, checks, error, "");
+    }
   }
 
   /** The kinds of inspection results. Each has a query in the failover module. */
@@ -107,6 +112,8 @@ public record ServerInspection(
      * when access to the databases may have changed.
      */
     DATABASE,
+    /** See {@link Fact#failedQuery}. */
+    FAILED_QUERY,
     /** A setting's name, its value in this session, and where it comes from. */
     SETTING,
     /** Where its configuration files cannot be read, so that no reload has an effect, and why. */

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.readiness;
 
+import static org.failoverdashboard.core.api.Finding.Severity.HOLDS_WRITES_UP;
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
 
 import java.util.ArrayList;
@@ -43,10 +44,19 @@ final class UnverifiedChecks {
           new ReadinessCheck(
               "query-checks",
               WORTH_KNOWING,
-              "a check has no access to a database or file, or its query fails",
-              context -> findUnverifiedFacts(context, fact -> fact.more().isEmpty()),
+              "a check has no access to a database or file, or the query of one that is no condition of readiness fails",
+              context ->
+                  findUnverifiedFacts(
+                      context, fact -> fact.more().isEmpty() && !hidesBlocker(fact)),
               "Not verified: {name}.",
               "Correct that error. If pg_hba.conf rejects the connection, add the database to the role's entry on every node, and reload."),
+          new ReadinessCheck(
+              "failed-checks",
+              HOLDS_WRITES_UP,
+              "the query of a check that is a condition of readiness fails. The cluster is then not ready, but no operation is blocked",
+              context -> findUnverifiedFacts(context, UnverifiedChecks::hidesBlocker),
+              "A failover might not work, because a check failed to run: {name}.",
+              "Correct that error. The check then runs again by itself."),
           new ReadinessCheck(
               "route-checks",
               WORTH_KNOWING,
@@ -101,12 +111,18 @@ final class UnverifiedChecks {
     return Stream.of(fact.name().split(", ", -1));
   }
 
+  private static boolean hidesBlocker(Fact fact) {
+    List<String> ids = checkIds(fact).toList();
+    return fact.kind() == Kind.FAILED_QUERY
+        && ReadinessTable.CHECKS.stream()
+            .anyMatch(check -> ids.contains(check.id()) && check.severity().preventsReadiness());
+  }
+
   /** Privileges replicate, so each cause is reported once, with its nodes. */
   private static Stream<Hit> findUnverifiedFacts(ReadinessContext context, Predicate<Fact> filter) {
     Map<Fact, List<String>> nodesByFact = new LinkedHashMap<>();
     for (ServerInspection server : sortedServers(context)) {
-      server
-          .all(Kind.UNVERIFIED)
+      Stream.concat(server.all(Kind.UNVERIFIED), server.all(Kind.FAILED_QUERY))
           .filter(filter)
           .distinct()
           .forEach(fact ->

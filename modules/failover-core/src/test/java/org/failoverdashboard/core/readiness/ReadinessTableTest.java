@@ -950,6 +950,22 @@ class ReadinessTableTest {
   }
 
   @Test
+  void failedQueryOfBlockingCheckIsNotReadyButBlocksNoOperation() {
+    Readiness readiness =
+        healthy().addFact("beta", Kind.FAILED_QUERY, "alter-system-fails", "error", "").readiness();
+
+    assertThat(readiness.ready()).isFalse();
+    assertThat(readiness.blockers().getFirst().consequence())
+        .endsWith("alter-system-fails on beta (error).");
+    assertThat(readiness.findings()).isEqualTo(healthy().readiness().findings());
+
+    Readiness advice =
+        healthy().addFact("beta", Kind.FAILED_QUERY, "other-locales", "error", "").readiness();
+    assertThat(advice.ready()).isTrue();
+    assertThat(advice.unverified()).extracting(Finding::check).containsExactly("query-checks");
+  }
+
+  @Test
   void monitorOnlyClusterListsOnlyUnverifiedChecksThatApply() {
     Readiness readiness =
         healthy()

@@ -37,7 +37,7 @@ public final class NodeInspector {
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
   private static final String FILE_SETTINGS_SQL =
-      "select lower(name), setting, error, %s, %s from pg_file_settings order by seqno"
+      "select lower(name collate \"C\"), setting, error, %s, %s from pg_file_settings order by seqno"
           .formatted(FileSettingsSql.LOCATION_SQL, FileSettingsSql.BLOCKS_RELOAD_CONDITION);
 
   /** The text settings of extensions can contain passwords. */

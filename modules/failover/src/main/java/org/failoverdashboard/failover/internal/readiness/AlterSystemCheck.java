@@ -43,7 +43,7 @@ final class AlterSystemCheck {
          order by seqno desc limit 1)
       where not exists (select from pg_stat_activity where pid <> pg_backend_pid()
           and usename = session_user and application_name = 'failover-dashboard' and state = 'active'
-          and query ilike '%alter system%')
+          and query ~* 'alter system')
         and not exists (select from pg_file_settings where {unread})
       """
           .replace("{unread}", FileSettingsSql.PARSE_ERROR_CONDITION);
@@ -53,7 +53,7 @@ final class AlterSystemCheck {
       """
       select exists (select from pg_stat_activity
         where usename = session_user and application_name = 'failover-dashboard' and state = 'active'
-          and query ilike 'alter system%' and query_start < now() - interval '2 seconds')
+          and query ~* '^alter system' and query_start < now() - interval '2 seconds')
       """;
 
   /**
@@ -79,7 +79,7 @@ final class AlterSystemCheck {
     List<Fact> found = lastAttempt == null ? List.of() : lastAttempt.found();
     Failures failed = failures.get(node.id());
     return found.isEmpty() && failed != null && failed.count() >= REPORTED_FAILURES
-        ? List.of(Fact.unverified("alter-system-fails", failed.reason(), ""))
+        ? List.of(Fact.failedQuery("alter-system-fails", failed.reason()))
         : found;
   }
 

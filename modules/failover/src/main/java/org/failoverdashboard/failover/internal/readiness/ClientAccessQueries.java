@@ -60,15 +60,15 @@ final class ClientAccessQueries {
       """
       select type as entry_type,
         database || array(select datname::text from pg_database, unnest(database) token
-          where case when regexes and token like '/%' then datname ~ substr(token, 2) end order by 1),
+          where case when regexes and token like '/%' then datname ~ regexp_replace(token, '^/', '') end order by 1),
         user_name || array(
           with recursive members as (
             select oid from pg_roles, unnest(user_name) token
-            where token like '+%' and rolname = substr(token, 2)::name
+            where token = '+' || rolname
             union select member from pg_auth_members join members on roleid = members.oid)
           select pg_get_userbyid(oid)::text from members
           union select rolname::text from pg_roles, unnest(user_name) token
-          where regexes and token like '/%' and case when regexes and token like '/%' then rolname ~ substr(token, 2) end
+          where regexes and token like '/%' and case when regexes and token like '/%' then rolname ~ regexp_replace(token, '^/', '') end
           order by 1),
         address, coalesce(netmask, ''), auth_method
       from pg_hba_file_rules, (select current_setting('server_version_num')::int >= 160000 as regexes) version

@@ -41,7 +41,7 @@ final class ConfigurationQuery {
 
   private static final String FILES_SQL =
       """
-      select distinct on (1) lower(name) as name, setting from pg_file_settings
+      select distinct on (1) lower(name collate "C") as name, setting from pg_file_settings
       where error is null order by 1, seqno desc
       """;
 

@@ -308,7 +308,7 @@ final class ReadinessQueries {
       union all
       select 'WAL_KEEP_ENTRY', (array_agg(setting order by seqno desc))[1],
         substring(sourcefile from '/postgresql[.](auto)[.]conf$'), ''
-      from entries where lower(name) = 'wal_keep_size' group by 3
+      from entries where lower(name collate "C") = 'wal_keep_size' group by 3
       """
           .formatted(FileSettingsSql.LOCATION_SQL, FileSettingsSql.BLOCKS_RELOAD_CONDITION);
 
@@ -492,8 +492,10 @@ final class ReadinessQueries {
     if (AlterSystemCheck.isInterrupted(failure)) {
       throw failure;
     }
-    return Fact.unverified(
-        checks, Sql.errorSummary(failure), MissingGrants.find(connection, sql, failure));
+    String error = Sql.errorSummary(failure);
+    return MissingGrants.INSUFFICIENT_PRIVILEGE.equals(failure.getSQLState())
+        ? Fact.unverified(checks, error, MissingGrants.find(connection, sql, failure))
+        : Fact.failedQuery(checks, error);
   }
 
   static boolean isGranted(List<NodePrivilege> privileges, String right) {

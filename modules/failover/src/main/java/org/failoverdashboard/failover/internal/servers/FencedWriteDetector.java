@@ -57,8 +57,8 @@ final class FencedWriteDetector {
         where {workers} or ({clients}) and (backend_xid is not null or wait_event = 'SyncRep'
           or acknowledged and sure or exists (select from ({unheld}) unheld
                      where setrole in (0, usesysid) and setdatabase in (0, datid))))
-      select (select left(string_agg(who || case when ended then ''
-                else ', which only a superuser may end' end, '; '), 500) from writers),
+      select (select nullif(array_to_string((array_agg(who || case when ended then ''
+                else ', which only a superuser may end' end))[1:5], '; '), '') from writers),
              exists (select from ({own}) own where off) or exists ({started})
                or exists ({subscriptions}) or exists ({timeouts}),
              acknowledged, sure, seen, autovacuum,

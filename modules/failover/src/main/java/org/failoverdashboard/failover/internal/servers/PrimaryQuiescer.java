@@ -147,8 +147,8 @@ final class PrimaryQuiescer {
             or exists (select from pg_stat_activity
                        where (%s) and query ~* '(insert|update|delete|merge|copy|call|commit)'))
         then (
-          select coalesce(left(string_agg(distinct usename || coalesce(
-                   ' (' || nullif(application_name, '') || ')', ''), ', '), 300),
+          select coalesce(nullif(array_to_string((array_agg(distinct usename || coalesce(
+                   ' (' || nullif(application_name, '') || ')', '')))[1:5], ', '), ''),
                  'none')
           from pg_stat_activity where %s) else '' end
       from (select count(*) as commits from (%s) committed) since
