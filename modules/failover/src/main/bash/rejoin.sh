@@ -35,6 +35,9 @@ set -euo pipefail
 ### Generated from src/main/rejoin/common.sh by assemble.sh
 # Messages, settings and file helpers.
 
+# Configuration files and names can have any encoding. In a UTF-8 locale, grep and sed skip lines with invalid bytes.
+export LC_ALL=C
+
 say() { printf 'rejoin: %s\n' "$*"; }
 die() { say "$*" >&2; exit 1; }
 
@@ -437,6 +440,7 @@ standby_settings() {
   [ -z "$names" ] || printf "synchronous_standby_names = '%s'\n" "${names//\"\"/\"}"
   case $commit in '' | unset) ;; *) setting synchronous_commit "$commit" ;; esac
   [[ $REPLICATION == *dbname* ]] || conninfo+=' dbname=postgres' # needed only for slot synchronization
+  [[ $REPLICATION =~ verify-full|require_auth ]] || ((version < 16)) || conninfo+=' require_auth=!password'
   setting primary_conninfo "$conninfo"
   setting primary_slot_name "$SLOT"
 }
@@ -493,9 +497,16 @@ set_source() { # HOST PORT APPLICATION_NAME
   [[ $REPLICATION == *application_name* ]] || upstream+=" application_name=$(quoted "$3")"
 }
 
+# as_client PARAMETERS COMMAND...: runs a program that logs in to another host. From version 16 on, libpq then sends no
+# password in clear text, unless the parameters verify the host or have their own require_auth. The variable is not
+# exported, because a server that this script starts would apply it to its users' foreign servers.
+as_client() {
+  if [[ $1 == *verify-full* ]]; then as_postgres "${@:2}"; else as_postgres env 'PGREQUIREAUTH=!password' "${@:2}"; fi
+}
+
 # dbname=replication makes psql use the same .pgpass entry as a standby (manual, 34.16).
 as_upstream() {
-  as_postgres env PGOPTIONS='-c default_transaction_read_only=off' \
+  as_client "$REPLICATION" env PGOPTIONS='-c default_transaction_read_only=off' \
     psql -w -XAtq -F ' ' -v ON_ERROR_STOP=1 -d "$timeouts $upstream dbname=replication replication=true" -c "$@"
 }
 
@@ -510,7 +521,7 @@ without_timeouts() {
 
 # With the default search_path, a user's function could run in place of a built-in one.
 as_rewind() {
-  [ -n "$REWIND" ] && as_postgres env PGOPTIONS="$(without_timeouts)" timeout --foreground 120 \
+  [ -n "$REWIND" ] && as_client "$REWIND" env PGOPTIONS="$(without_timeouts)" timeout --foreground 120 \
     psql -w -XAtq -v ON_ERROR_STOP=1 -d "$timeouts $REWIND $address" -c 'set search_path = pg_catalog, pg_temp' -c "$@"
 }
 
@@ -573,7 +584,7 @@ reserve_wal() {
   state=$(as_upstream "READ_REPLICATION_SLOT \"$SLOT\"" 2>/dev/null || true) # from version 15 on
   [ "$state" != 'physical  ' ] || as_upstream "DROP_REPLICATION_SLOT \"$SLOT\"" || true
   as_upstream "CREATE_REPLICATION_SLOT \"$SLOT\" PHYSICAL RESERVE_WAL" >/dev/null 2>&1 || true # it may already exist
-  if ! as_postgres "$BIN/pg_receivewal" -d "$upstream" --slot="$SLOT" --create-slot --if-not-exists; then
+  if ! as_client "$REPLICATION" "$BIN/pg_receivewal" -d "$upstream" --slot="$SLOT" --create-slot --if-not-exists; then
     say "cannot create slot $SLOT on $primary. The standby will stream without a slot."
     SLOT=
   fi
@@ -665,7 +676,7 @@ fetch_segment() { # SEGMENT BYTES
   as_postgres mkdir "$directory"
   # pg_receivewal starts after the last file in its directory. Without a slot, it never acknowledges a commit.
   as_postgres truncate -s "$segment_size" "$directory/$(wal_name "$((16#${name:0:8})) $no_end" $(($1 - 1)))"
-  if output=$(as_postgres env LC_ALL=C timeout --foreground 600 "$BIN/pg_receivewal" -w -d "$timeouts $upstream application_name=rejoin.sh" \
+  if output=$(as_client "$REPLICATION" env LC_ALL=C timeout --foreground 600 "$BIN/pg_receivewal" -w -d "$timeouts $upstream application_name=rejoin.sh" \
     -D "$directory" --no-loop --no-sync --endpos="$(format_lsn $(($1 * segment_size + $2 - 1)))" 2>&1); then
     for file in "$directory/$name"{,.partial}; do
       if [ -e "$file" ] && as_postgres ln "$file" "$scratch/source-wal"; then return; fi
@@ -2060,7 +2071,7 @@ run_pg_rewind() {
   [ -z "$(configured restore_command)" ] || options+=(--restore-target-wal)
   say "rewinding $DATA"
   { record_rewind && mark_unusable; } || fail "cannot write the rewind marker to $DATA/PG_VERSION. Free disk space. Nothing was rewound."
-  output=$(cd "$DATA" && as_postgres env LC_ALL=C PGOPTIONS="$(without_timeouts)" "$BIN/pg_rewind" -D "$DATA/.rejoin-new" \
+  output=$(cd "$DATA" && as_client "$REWIND" env LC_ALL=C PGOPTIONS="$(without_timeouts)" "$BIN/pg_rewind" -D "$DATA/.rejoin-new" \
     --source-server="$timeouts $REWIND $address" "${options[@]}" 2>&1) || status=$?
   grep -vE 'copied$|: reading ' <<<"$output" || true
   [ "$status" != 0 ] || return 0
@@ -2282,7 +2293,7 @@ base_backup() {
     options+=(-S "$SLOT")
   fi
   # shellcheck disable=SC2086 # several options
-  output=$(as_postgres env LC_ALL=C "$BIN/pg_basebackup" -d "$timeouts $upstream application_name=rejoin.sh" "${options[@]}" $COPY_OPTIONS 2>&1) ||
+  output=$(as_client "$REPLICATION" env LC_ALL=C "$BIN/pg_basebackup" -d "$timeouts $upstream application_name=rejoin.sh" "${options[@]}" $COPY_OPTIONS 2>&1) ||
     fail "the copy failed: $(grep -m 1 ' error: ' <<<"$output" || head -n 1 <<<"$output")."
 }
 
