@@ -243,6 +243,7 @@ case $1 in
   remove-hosts) remove_hosts ;;
   install-node) install_node "${@:3}" ;;
   failover) failover "${@:3}" ;;
+  join) failover group join --no-start <<<"$3" ;;
   setup) # Exit status 3 reports readiness warnings, which some shapes have.
     failover setup "${@:3}" --yes --ssh-option={User=dba,"IdentityFile=$hosts/dba/key",StrictHostKeyChecking=no,UserKnownHostsFile=/dev/null} ||
       [ $? = 3 ]

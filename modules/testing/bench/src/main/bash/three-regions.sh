@@ -32,7 +32,7 @@ fi
 
 : "${THREE_REGIONS:?Run ./failover bench three-regions}"
 export HOSTS=10.0.1.2,10.0.2.2,10.0.3.2 PGUSER=postgres PGPASSWORD=three-regions-bench
-export {POSTGRES,REPLICATION,REST_API,REDIS,FAILOVER_DB,FAILOVER_DB_OWNER,FAILOVER_ADMIN,FAILOVER_METRICS}_PASSWORD=three-regions-bench
+export {POSTGRES,REPLICATION,REST_API,PEER,REDIS,FAILOVER_DB,FAILOVER_DB_OWNER,FAILOVER_ADMIN,FAILOVER_METRICS}_PASSWORD=three-regions-bench
 export HOST=10.0.${2-}.2 DATA=$THREE_REGIONS/region${2-}
 region=region${2-}
 
@@ -106,9 +106,14 @@ rejoin_command="three-regions.sh rejoin {node} {primary_host} {primary_port}"
 if [ "$CONTROL_PLANE" = group ]; then
   case $1 in
     enroll)
-      [ "$2" != 1 ] || run_failover group create --address "$HOST" --no-start >"$THREE_REGIONS/token"
-      run_failover group join "$(grep -o 'fd1[^ ]*' "$THREE_REGIONS/token")" --no-start
+      [ "$2" != 1 ] || run_failover group create --address "$HOST" --no-start >/dev/null
+      until invitation=$("$script" invite 1); do # The first member may still be starting.
+        [ $SECONDS -lt 120 ] || die "The first member gave no join token."
+        sleep 1
+      done
+      run_failover group join --no-start <<<"$(grep -o 'fd1[^ ]*' <<<"$invitation")"
       ;;
+    invite) run_failover group invite ;;
     start-control-plane) exit ;;
     start-instance)
       while [ -e "$DATA/stopping" ] && instance_runs; do sleep 0.1; done

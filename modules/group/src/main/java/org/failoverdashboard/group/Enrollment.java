@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -47,10 +48,13 @@ public record Enrollment(
       Member member, String secret, Heartbeat.Installation installation, boolean preview) {}
 
   /**
+   * @param secrets null in the response to a preview, which does not use up the token
    * @param settings only in the response to a preview
    */
   record Admission(
-      GroupState state, InstallationSecrets secrets, @Nullable Map<String, String> settings) {}
+      GroupState state,
+      @Nullable InstallationSecrets secrets,
+      @Nullable Map<String, String> settings) {}
 
   /** Checks the name, the region and both ports, and changes nothing. */
   public void check() throws IOException {
@@ -108,11 +112,12 @@ public record Enrollment(
       admission =
           apply(token, keys, new Application(self, token.secret(), adopt.apply(settings), false));
     }
+    InstallationSecrets secrets = Objects.requireNonNull(admission.secrets());
     if (InstallationSecrets.existIn(dataDirectory)
-        && !InstallationSecrets.in(dataDirectory).equals(admission.secrets())) {
+        && !InstallationSecrets.in(dataDirectory).equals(secrets)) {
       setAside(dataDirectory.resolve("secrets.properties"));
     }
-    admission.secrets().saveIn(dataDirectory);
+    secrets.saveIn(dataDirectory);
     finish(self, admission.state());
   }
 

@@ -57,7 +57,9 @@ record RequestHandler(
     }
     try {
       switch (request) {
-        case JOIN -> channel.respond(admit(Json.read(argument, Enrollment.Application.class)));
+        case JOIN ->
+            channel.respond(
+                admit(Json.read(argument, Enrollment.Application.class), channel.peerKey()));
         case HEARTBEATS -> heartbeats.send(channel, peer, Json.read(argument, String.class));
         case VIEW -> channel.respond(new GroupClient.LocalView(shared.view(), databasePort));
         case PROPOSE -> channel.respond(coordinator.propose(Json.read(argument, GroupState.class)));
@@ -78,14 +80,18 @@ record RequestHandler(
     }
   }
 
-  private Enrollment.Admission admit(Enrollment.Application application)
+  private Enrollment.Admission admit(Enrollment.Application application, String peerKey)
       throws InterruptedException {
+    // A member may repeat its request, so another host must not pose as it with the used token.
+    if (!application.member().keys().contains(peerKey)) {
+      throw new GroupException("The join request names another host's key.");
+    }
     GroupState next;
     do {
       next = shared.state().admit(application.member(), application.secret(), time.now());
       requireSameRelease(application.installation());
       if (application.preview()) {
-        return new Enrollment.Admission(next, instance.secrets(), instance.sharedSettings());
+        return new Enrollment.Admission(next, null, instance.sharedSettings());
       }
       requireSameKey(application.installation());
       if (!shared.await(() -> shared.view().canAdmit(), Duration.ofSeconds(5))) {

@@ -41,7 +41,7 @@ class GroupFaultsIT {
   void formGroup() throws Exception {
     JoinToken token = group.create("a");
     group.join("b", token);
-    group.join("c", token);
+    group.join("c", group.invite("a"));
     group.awaitProtection();
     group.log.clear();
   }

@@ -97,6 +97,10 @@ final class LocalGroup implements AutoCloseable {
     start(name);
   }
 
+  JoinToken invite(String member) {
+    return client(member).invite(Instant.now().plus(Enrollment.TOKEN_LIFETIME));
+  }
+
   Enrollment enrollment(String name) {
     return new Enrollment(
         directory.resolve(name),

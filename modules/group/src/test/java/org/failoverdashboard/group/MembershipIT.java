@@ -19,6 +19,7 @@ import org.failoverdashboard.group.domain.Epoch;
 import org.failoverdashboard.group.domain.GroupDescriber;
 import org.failoverdashboard.group.domain.GroupView;
 import org.failoverdashboard.group.domain.Heartbeat;
+import org.failoverdashboard.group.domain.Member;
 import org.failoverdashboard.group.network.Channel;
 import org.failoverdashboard.group.network.MemberKeys;
 import org.failoverdashboard.group.network.PinnedKeys;
@@ -45,9 +46,10 @@ class MembershipIT {
     group.awaitCommits();
     assertThat(GroupDescriber.describe(group.view(), Instant.now()).summary())
         .startsWith("Not yet protected: the group has 2 of 3");
-    group.join("c", token);
-    group.awaitProtection();
     assertRefused(token, "used up");
+    assertUsedTokenGivesNoSecrets(token, group.view().named("b"));
+    group.join("c", group.invite("a"));
+    group.awaitProtection();
     assertThatThrownBy(() -> group.client("b").change(view -> view.remove("a")))
         .hasMessageContaining("is running");
 
@@ -67,7 +69,7 @@ class MembershipIT {
     assertThat(group.commits("a")).isFalse();
     group.kill("a");
 
-    group.join("a", group.client("c").invite(Instant.now().plusSeconds(600)));
+    group.join("a", group.invite("c"));
     group.awaitProtection();
     group.kill("b");
     group.awaitCommits();
@@ -107,6 +109,19 @@ class MembershipIT {
     }
     assertThat(raftGreeting(new MemberKeys(group.files("a").key()))).isNotNegative();
     assertThatThrownBy(() -> raftGreeting(stranger)).isInstanceOf(IOException.class);
+  }
+
+  private void assertUsedTokenGivesNoSecrets(JoinToken token, Member joined) throws IOException {
+    MemberKeys stranger =
+        new MemberKeys(group.files("x").dataDirectory().resolve("group.new/key.p12"));
+    var application =
+        new Enrollment.Application(joined, token.secret(), LocalGroup.INSTALLATION, false);
+    try (Channel channel =
+        Channel.request(
+            stranger, token.address(), List.of(token.serverKey()), Request.JOIN, application)) {
+      assertThatThrownBy(() -> channel.response(Enrollment.Admission.class))
+          .hasMessageContaining("another host's key");
+    }
   }
 
   private int raftGreeting(MemberKeys keys) throws Exception {

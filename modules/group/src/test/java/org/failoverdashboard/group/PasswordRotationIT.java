@@ -42,7 +42,7 @@ class PasswordRotationIT {
 
   @BeforeEach
   void createGroup() throws Exception {
-    JoinToken token = group.create("a");
+    group.create("a");
     group.running.remove("a").close();
     start("a");
     group.awaitCommits();
@@ -50,7 +50,7 @@ class PasswordRotationIT {
     begin("a");
     finish(Set.of("a"));
     for (String name : List.of("b", "c")) {
-      group.enrollment(name).join(token, LocalGroup.INSTALLATION);
+      group.enrollment(name).join(group.invite("a"), LocalGroup.INSTALLATION);
       start(name);
     }
     group.awaitProtection();

@@ -20,7 +20,7 @@ class RecoveryIT {
   void formGroup() throws Exception {
     JoinToken token = group.create("a");
     group.join("b", token);
-    group.join("c", token);
+    group.join("c", group.invite("a"));
     group.awaitProtection();
   }
 

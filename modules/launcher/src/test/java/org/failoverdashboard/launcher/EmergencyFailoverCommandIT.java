@@ -66,6 +66,7 @@ class EmergencyFailoverCommandIT {
       LabControlServer.start(new Lab(List.of(cluster), time), directory, time);
   private final Path rejoinAllowed = directory.resolve("rejoin-allowed");
   private final Map<String, String> settings = new HashMap<>();
+  private String standardInput = "";
   private int rows;
 
   /** A member without an instance. */
@@ -194,11 +195,12 @@ class EmergencyFailoverCommandIT {
         directory.resolve("delayed-rejoin.sh"),
         "until [ -e %s ]; do sleep 0.2; done; exec bash %s/rejoin.sh \"$@\""
             .formatted(rejoinAllowed, directory));
-    String token = find("fd1\\S+", run("a", 0, "group create" + identity("a")));
+    run("a", 0, "group create" + identity("a"));
     start("a");
     await("the instance", () -> api().get("/api/v1/group").toString().contains("has 1 of 3"));
     for (String host : List.of("b", "c")) {
-      run(host, 0, "group join " + token + identity(host));
+      standardInput = find("fd1\\S+", run("a", 0, "group invite"));
+      run(host, 0, "group join" + identity(host));
       start(host);
     }
     awaitGroup("a");
@@ -360,6 +362,10 @@ class EmergencyFailoverCommandIT {
     List<String> command =
         new ArrayList<>(
             List.of(
+                "bash",
+                "-c",
+                "exec \"$@\" <<<\"$0\"",
+                standardInput,
                 System.getProperty("java.home") + "/bin/java",
                 "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=ALL-UNNAMED",

@@ -106,14 +106,13 @@ public record GroupState(
         slowPrimaries);
   }
 
-  /** Replaces any earlier token. */
+  /** Replaces any earlier token with one that admits one host. */
   public GroupState invite(String secret, Instant expiresAt) {
     if (members.size() == SIZE) {
       throw new GroupException(
           "The group already has three members. To replace one, stop it and run ./failover group remove NAME.");
     }
-    return with(
-        members, new Invitation(Invitation.digestOf(secret), expiresAt, SIZE - members.size()));
+    return with(members, new Invitation(Invitation.digestOf(secret), expiresAt, 1));
   }
 
   /**

@@ -32,6 +32,11 @@ abstract class EnrollCommand implements LauncherCommand {
   /** Throws if the command cannot succeed, and changes nothing. */
   abstract void check(DashboardServerSettings settings, CommandContext context) throws IOException;
 
+  /** Returns what the check read from standard input, so that the service's user can repeat it. */
+  String input() {
+    return "";
+  }
+
   /** Returns the context with which the member starts. */
   abstract CommandContext enroll(DashboardServerSettings settings, CommandContext context)
       throws IOException, SQLException, InterruptedException;
@@ -48,6 +53,7 @@ abstract class EnrollCommand implements LauncherCommand {
       } else if (!noStart && PackagedService.manages(settings)) {
         PackagedService.enroll(
             Objects.requireNonNull(spec).root().commandLine().getParseResult().originalArgs(),
+            input(),
             context);
       } else {
         StateDirectory.lock(

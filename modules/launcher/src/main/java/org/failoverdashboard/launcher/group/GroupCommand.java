@@ -49,9 +49,15 @@ public final class GroupCommand {
 
   static String invitation(JoinToken token) {
     return """
-    Within one hour, run this on each new member. The token gives access to all secrets.
+    Within one hour, run this on the new member:
 
-      %s./failover group join %s --region CODE
+      %1$s./failover group join --region CODE
+
+    It asks for this token, which admits one host and gives it all secrets:
+
+      %2$s
+
+    After that host has joined, %1$s./failover group invite prints a token for the next.
     """
         .formatted(Cli.name().equals(PackagedService.COMMAND) ? "sudo " : "", token.text());
   }

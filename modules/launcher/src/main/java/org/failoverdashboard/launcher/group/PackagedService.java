@@ -1,6 +1,7 @@
 package org.failoverdashboard.launcher.group;
 
 import java.io.IOException;
+import java.io.Writer;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,13 +37,13 @@ final class PackagedService {
    * Runs the command as the service user while the service is stopped. After a failure, a service
    * that ran is started again.
    */
-  static void enroll(List<String> arguments, CommandContext context)
+  static void enroll(List<String> arguments, String input, CommandContext context)
       throws IOException, InterruptedException {
     boolean wasRunning = systemctl("is-active", "--quiet");
     List<String> command = new ArrayList<>(List.of("/sbin/runuser", "-u", NAME, "--", COMMAND));
     command.addAll(arguments);
     command.add("--no-start");
-    if (!systemctl("stop") || !succeeds(command)) {
+    if (!systemctl("stop") || !succeeds(command, input)) {
       throw new LauncherException(
           wasRunning && systemctl("start")
               ? "The service runs as before."
@@ -80,10 +81,21 @@ final class PackagedService {
     return succeeds(
         Stream.of(List.of("systemctl"), List.of(arguments), List.of(NAME))
             .flatMap(List::stream)
-            .toList());
+            .toList(),
+        "");
   }
 
-  private static boolean succeeds(List<String> command) throws IOException, InterruptedException {
-    return new ProcessBuilder(command).directory(HOME.toFile()).inheritIO().start().waitFor() == 0;
+  private static boolean succeeds(List<String> command, String input)
+      throws IOException, InterruptedException {
+    Process process =
+        new ProcessBuilder(command)
+            .directory(HOME.toFile())
+            .inheritIO()
+            .redirectInput(ProcessBuilder.Redirect.PIPE)
+            .start();
+    try (Writer writer = process.outputWriter()) {
+      writer.write(input);
+    }
+    return process.waitFor() == 0;
   }
 }

@@ -29,14 +29,11 @@ class GroupCommandIT extends LauncherHosts {
   void explainsWhatIsMissingBeforeItChangesAnything() throws Exception {
     assertThat(run("a", 1, "group create --region a")).contains("--address");
     assertThat(run("a", 1, "group create --address 127.0.0.11")).contains("--region");
-    assertThat(run("a", 1, "group join fd1.15.incomplete")).contains("not a complete join token");
-    assertThat(
-            run(
-                "a",
-                1,
-                "group join fd1.29.%s.%s@127.0.0.12:9470"
-                    .formatted("A".repeat(43), "0".repeat(32))))
-        .contains("postgresql-29");
+    standardInput = "fd1.15.incomplete";
+    assertThat(run("a", 1, "group join")).contains("not a complete join token");
+    standardInput = "fd1.29.%s.%s@127.0.0.12:9470".formatted("A".repeat(43), "0".repeat(32));
+    assertThat(run("a", 1, "group join")).contains("postgresql-29");
+    assertThat(run("a", 1, "group join " + standardInput)).contains("cannot be an argument");
     assertThat(run("a", 1, "group status")).contains("does not belong to a group");
     settings.put("FAILOVER_GROUP_POSTGRES", directory.toString());
     assertThat(run("a", 1, "group create" + identity("a")))
@@ -52,6 +49,10 @@ class GroupCommandIT extends LauncherHosts {
     awaitResponse("a", "/api/v1/group", "\"group\":null");
     awaitResponse("a", "/health", "UP");
     api("a").postYaml("/api/v1/inventory/import", INVENTORY.formatted(node.port()));
+    Eventually.holds("the summary", () -> running.get("a").logTail().contains("Ctrl-C stops"));
+    assertThat(running.get("a").logTail())
+        .contains("failover passwords")
+        .doesNotContain(secrets("a").adminPassword(), secrets("a").metricsPassword());
     restartsKilledServers();
     assertThat(run("a", 1, "group create" + identity("a"))).contains("already running");
     stop("a");
@@ -62,8 +63,11 @@ class GroupCommandIT extends LauncherHosts {
     settings.clear();
     awaitResponse("a", "/api/v1/group", "has 1 of 3");
     assertThat(run("a", 3, "group status --check")).contains("Not yet protected");
-    start("b", "group join " + token + identity("b"));
-    start("c", "group join " + token + identity("c"));
+    standardInput = token;
+    start("b", "group join" + identity("b"));
+    awaitResponse("a", "/api/v1/group", "has 2 of 3");
+    standardInput = tokenIn(run("a", 0, "group invite"));
+    start("c", "group join" + identity("c"));
     awaitResponse("c", "/api/v1/group", "\"tolerant\":true");
     awaitResponse("b", "/api/v1/status", "HEALTHY");
     awaitResponse("b", "/api/v1/checklist", "Notifications link to the dashboard");

@@ -45,6 +45,7 @@ abstract class LauncherHosts {
   final int httpsPort = PortAllocator.shared().next();
   final Map<String, ChildProcess> running = new HashMap<>();
   final Map<String, String> settings = new HashMap<>();
+  String standardInput = "";
 
   /** The start script of each host that runs another release than this build. */
   final Map<String, Path> releases = new HashMap<>();
@@ -112,17 +113,18 @@ abstract class LauncherHosts {
 
   private ChildProcess launch(String host, String arguments, String log) throws IOException {
     List<String> command =
-        new ArrayList<>(
-            releases.containsKey(host)
-                ? List.of(releases.get(host).toString())
-                : List.of(
-                    System.getProperty("java.home") + "/bin/java",
-                    "-XX:TieredStopAtLevel=1",
-                    "--enable-native-access=ALL-UNNAMED",
-                    "-Dfailover.repository=../..",
-                    "-cp",
-                    "target/classes:target/lib/*",
-                    Main.class.getName()));
+        new ArrayList<>(List.of("bash", "-c", "exec \"$@\" <<<\"$0\"", standardInput));
+    command.addAll(
+        releases.containsKey(host)
+            ? List.of(releases.get(host).toString())
+            : List.of(
+                System.getProperty("java.home") + "/bin/java",
+                "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
+                "-Dfailover.repository=../..",
+                "-cp",
+                "target/classes:target/lib/*",
+                Main.class.getName()));
     command.addAll(List.of(arguments.split(" ")));
     Map<String, String> environment = new HashMap<>(settings);
     environment.putAll(
@@ -152,11 +154,10 @@ abstract class LauncherHosts {
 
   /** Returns the join token. */
   String createGroup() throws IOException {
-    return Pattern.compile("fd1\\S+")
-        .matcher(run("a", 0, "group create --no-start" + identity("a")))
-        .results()
-        .findFirst()
-        .orElseThrow()
-        .group();
+    return tokenIn(run("a", 0, "group create --no-start" + identity("a")));
+  }
+
+  static String tokenIn(String output) {
+    return Pattern.compile("fd1\\S+").matcher(output).results().findFirst().orElseThrow().group();
   }
 }

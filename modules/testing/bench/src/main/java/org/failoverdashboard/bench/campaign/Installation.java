@@ -59,20 +59,22 @@ final class Installation implements AutoCloseable {
 
   void start() {
     haproxy.run("create", haproxy.address(), haproxy.logs().toString());
-    String token = "";
     for (Host member : members) {
       member.run("create", member.address(), member.logs().toString());
-      if (isGroup() && token.isEmpty()) {
-        token =
-            find(
-                "(fd1\\S+)",
-                member.run("failover group create --no-start --address", member.address()));
+      if (isGroup() && member.equals(members.getFirst())) {
+        member.run("failover group create --no-start --address", member.address());
       } else if (isGroup()) {
-        member.run("failover group join --no-start", token);
+        await("the earlier members", () -> hasStarted(members.indexOf(member)));
+        member.run("join", find("(fd1\\S+)", members.getFirst().run("failover group invite")));
       }
       member.run("start");
     }
     await("the instances", this::isIntact);
+  }
+
+  private boolean hasStarted(int count) {
+    return members.subList(0, count).stream()
+        .noneMatch(member -> get(member, "/health/ready").isMissingNode());
   }
 
   void protect(List<ClusterServers> clusters) {
