@@ -38,7 +38,8 @@ public record InstallationSecrets(
     @Nullable Instant replacedAt,
     String controlPassword,
     String redisPassword,
-    PasswordHistory history) {
+    PasswordHistory history,
+    String metricsPassword) {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final String FILE_NAME = "secrets.properties";
   private static final int KEY_BYTES = 32;
@@ -50,6 +51,19 @@ public record InstallationSecrets(
   public InstallationSecrets {
     // A member of release 0.2.0 sends none.
     history = Objects.requireNonNullElse(history, PasswordHistory.NONE);
+    // Up to release 0.3.0, none is stored or sent. A message without keys has none either.
+    if ((metricsPassword == null || metricsPassword.isEmpty()) && !secretKey.isEmpty()) {
+      metricsPassword = firstMetricsPassword(controlPassword, redisPassword, history);
+    }
+  }
+
+  /**
+   * Returns the same password on every member. Release 0.3.0 derived it from the first control
+   * password, which groups of 0.2.0 logged. Only a history of one entry rules that out.
+   */
+  private static String firstMetricsPassword(
+      String controlPassword, String redisPassword, PasswordHistory history) {
+    return derive(history.entries().size() == 1 ? controlPassword : redisPassword, "metrics");
   }
 
   /** Those in the directory; generated and written there the first time. */
@@ -131,7 +145,8 @@ public record InstallationSecrets(
                 replacedAt,
                 it.controlPassword,
                 it.redisPassword,
-                it.history));
+                it.history,
+                it.metricsPassword));
   }
 
   /** Changes the stored secrets under a lock, because a command and the launcher both do so. */
@@ -161,7 +176,7 @@ public record InstallationSecrets(
 
   /** Returns a message that adds this history to a member's secrets, and changes nothing else. */
   public InstallationSecrets historyOnly() {
-    return new InstallationSecrets("", "", null, null, "", "", history);
+    return new InstallationSecrets("", "", null, null, "", "", history, "");
   }
 
   public boolean hasKeys() {
@@ -182,15 +197,16 @@ public record InstallationSecrets(
     return !newestPassword().equals(controlPassword);
   }
 
-  /** Derives from the first control password, so that a rotation does not lock out Prometheus. */
-  public String metricsPassword() {
-    return derive(
-        history.entries().isEmpty() ? controlPassword : history.passwords().getFirst(), "metrics");
-  }
-
   private InstallationSecrets withPasswords(String current, PasswordHistory known) {
     return new InstallationSecrets(
-        adminPassword, secretKey, previousKey, replacedAt, current, redisPassword, known);
+        adminPassword,
+        secretKey,
+        previousKey,
+        replacedAt,
+        current,
+        redisPassword,
+        known,
+        metricsPassword);
   }
 
   /** Replaces the secrets of a data directory. */
@@ -212,7 +228,8 @@ public record InstallationSecrets(
         null,
         controlPassword,
         randomPassword(),
-        PasswordHistory.NONE.append(controlPassword));
+        PasswordHistory.NONE.append(controlPassword),
+        randomPassword());
   }
 
   private static String randomPassword() {
@@ -256,7 +273,8 @@ public record InstallationSecrets(
         requireProperty(properties, "control.password", file),
         requireProperty(properties, "redis.password", file),
         new PasswordHistory(
-            properties.getProperty("control.password.history", "").lines().toList()));
+            properties.getProperty("control.password.history", "").lines().toList()),
+        properties.getProperty("metrics.password", ""));
   }
 
   private static String requireProperty(Properties properties, String name, Path file)
@@ -293,6 +311,7 @@ public record InstallationSecrets(
       properties.setProperty("control.password.history", String.join("\n", history.entries()));
     }
     properties.setProperty("redis.password", redisPassword);
+    properties.setProperty("metrics.password", metricsPassword);
     StringWriter text = new StringWriter();
     properties.store(text, null);
     FileOperations.writeDurably(file, text.toString());

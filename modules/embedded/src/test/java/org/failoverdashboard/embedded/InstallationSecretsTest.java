@@ -25,7 +25,43 @@ class InstallationSecretsTest {
     rotated.saveIn(directory);
 
     assertThat(InstallationSecrets.update(directory, it -> it.merge(outdated))).isEqualTo(rotated);
-    assertThat(rotated.metricsPassword()).isEqualTo(outdated.passwordOf("metrics"));
+    assertThat(rotated.metricsPassword()).isEqualTo(outdated.metricsPassword());
+    assertThat(rotated.metricsPassword()).isNotEqualTo(outdated.passwordOf("metrics"));
+  }
+
+  @Test
+  void metricsPasswordDoesNotDeriveFromAPasswordThatWasLogged() throws Exception {
+    String before = writeEarlierSecrets("logged", "").metricsPassword();
+    String after = writeEarlierSecrets("new", "000000.logged\\n000001.new").metricsPassword();
+
+    assertThat(after)
+        .isEqualTo(before)
+        .isNotEqualTo(InstallationSecrets.derive("logged", "metrics"));
+  }
+
+  @Test
+  void metricsPasswordThatWasNeverExposedSurvivesTheUpgradeAndARotation() throws Exception {
+    writeEarlierSecrets("first", "000000.first");
+
+    InstallationSecrets.update(directory, InstallationSecrets::withNextPassword);
+
+    assertThat(InstallationSecrets.in(directory).metricsPassword())
+        .isEqualTo(InstallationSecrets.derive("first", "metrics"));
+  }
+
+  private InstallationSecrets writeEarlierSecrets(String password, String history)
+      throws Exception {
+    Files.writeString(
+        directory.resolve("secrets.properties"),
+        """
+        admin.password=admin
+        secret.key=key
+        redis.password=redis
+        control.password=%s
+        control.password.history=%s
+        """
+            .formatted(password, history));
+    return InstallationSecrets.in(directory);
   }
 
   @Test

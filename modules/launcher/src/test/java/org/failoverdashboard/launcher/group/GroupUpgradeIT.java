@@ -79,7 +79,9 @@ class GroupUpgradeIT extends LauncherHosts {
       assertThat(logsWith(password)).isEmpty();
     }
     assertThat(secrets(survivor).history().passwords()).hasSize(2);
-    assertThat(secrets(survivor).metricsPassword()).isEqualTo(logged.passwordOf("metrics"));
+    assertThat(secrets(survivor).metricsPassword())
+        .isEqualTo(logged.metricsPassword())
+        .isNotEqualTo(logged.passwordOf("metrics"));
   }
 
   private void startEarlierGroup() throws IOException {
