@@ -25,6 +25,10 @@ public final class CliConsole {
     this.interactive = System.console() != null && System.console().isTerminal();
   }
 
+  boolean isTerminal() {
+    return interactive;
+  }
+
   public void print(String line) {
     out.println(Terminal.escape(CliErrorFormatter.withCommandName(line)));
   }

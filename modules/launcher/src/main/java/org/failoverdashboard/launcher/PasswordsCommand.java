@@ -7,7 +7,7 @@ import org.failoverdashboard.embedded.InstallationSecrets;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Prints the passwords that a service does not write to its log. */
+/** Prints the passwords that {@code start} prints only to a terminal. */
 @Command(
     name = "passwords",
     description = "Print the initial passwords of admin and of Prometheus.")

@@ -45,7 +45,7 @@ public final class StartCommand implements LauncherCommand {
   private static final String DB_HOST_VARIABLE = "FAILOVER_DB_HOST";
   private static final String KEY_VARIABLE = "FAILOVER_SECRET_KEY";
 
-  /** Set when systemd logs the output (systemd.exec(5)), so passwords must not be printed. */
+  /** Set when systemd runs the service (systemd.exec(5)), whose secrets need sudo. */
   private static final String JOURNAL_VARIABLE = "JOURNAL_STREAM";
 
   @Option(
@@ -119,7 +119,12 @@ public final class StartCommand implements LauncherCommand {
               : databaseError
                   + "\nRetrying every few seconds. Users cannot sign in until this succeeds.");
     }
-    boolean logsToJournal = commandContext.variables().containsKey(JOURNAL_VARIABLE);
+    String dataArgument = dataOption.directory != null ? " --data " + resolveRealPath(dataDir) : "";
+    // Any output other than a terminal is a log.
+    String passwordsHint =
+        commandContext.variables().containsKey(JOURNAL_VARIABLE)
+            ? "from sudo failover passwords"
+            : "from ./failover passwords" + dataArgument;
     console.print(
         """
 
@@ -135,11 +140,11 @@ public final class StartCommand implements LauncherCommand {
                 ready ? "is ready" : "runs",
                 dashboardServer.uri(),
                 commandContext.httpsUri(),
-                logsToJournal ? "from sudo failover passwords" : dashboardServer.adminPassword(),
+                console.isTerminal() ? dashboardServer.adminPassword() : passwordsHint,
                 commandContext.httpsUri(),
-                logsToJournal ? "from sudo failover passwords" : dashboardServer.metricsPassword(),
+                console.isTerminal() ? dashboardServer.metricsPassword() : passwordsHint,
                 resolveRealPath(dataDir),
-                dataOption.directory != null ? " --data " + resolveRealPath(dataDir) : ""));
+                dataArgument));
   }
 
   private static DashboardServer startAlone(

@@ -116,10 +116,12 @@ final class DebianHosts implements AutoCloseable {
         });
   }
 
-  /** Returns the password that the start command printed. */
+  /** Returns the password from the command that the start command names. */
   String adminPassword() throws IOException {
-    return Files.readString(directory.resolveSibling("start.log"))
-        .replaceFirst("(?s).*user admin, password (\\S+).*", "$1");
+    String command =
+        Files.readString(directory.resolveSibling("start.log"))
+            .replaceFirst("(?s).*user admin, password from ([^\\n]+).*", "$1");
+    return runCli(command, "").text().replaceFirst("(?s).*admin +(\\S+).*", "$1");
   }
 
   /** Runs another command of the program. */
