@@ -1,7 +1,7 @@
 image: failover-control-plane:0.3.0
 
-# An existing Secret with the keys POSTGRES_PASSWORD, REPLICATION_PASSWORD, REST_API_PASSWORD, REDIS_PASSWORD,
-# FAILOVER_DB_PASSWORD and FAILOVER_DB_OWNER_PASSWORD.
+# An existing Secret with the keys POSTGRES_PASSWORD, REPLICATION_PASSWORD, REST_API_PASSWORD, PEER_PASSWORD,
+# REDIS_PASSWORD, FAILOVER_DB_PASSWORD and FAILOVER_DB_OWNER_PASSWORD.
 secret: failover-control-plane
 
 # No two pods run on nodes that have the same value of this label.

@@ -98,7 +98,6 @@ spec:
   selector:
     matchLabels: {{ $labels }}
 ---
-# etcd peers and Sentinels do not authenticate their clients.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
