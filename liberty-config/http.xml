@@ -5,7 +5,8 @@
   <variable name="failover.https.host" defaultValue="*"/>
   <variable name="failover.http.port" defaultValue="9080"/>
   <variable name="failover.https.port" defaultValue="9443"/>
-  <variable name="failover.http.keep.alive" defaultValue="true"/>
+  <!-- This Liberty version allows request smuggling on a connection that a proxy reuses (docs/reference/security.md). -->
+  <variable name="failover.http.keep.alive" defaultValue="false"/>
 
   <!-- Liberty can leave a page request unfinished after an upgrade to HTTP/2 (h2c). -->
   <httpEndpoint id="defaultHttpEndpoint"

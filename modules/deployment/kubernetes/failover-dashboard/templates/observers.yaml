@@ -97,11 +97,6 @@ spec:
             - name: FAILOVER_PUBLIC_URL
               value: https://{{ .Values.ingress.host }}
             {{- end }}
-            {{- if and .Values.ingress.enabled (not (hasKey .Values.settings "FAILOVER_HTTP_KEEP_ALIVE")) }}
-            # The ingress must not share a connection between clients (docs/reference/security.md).
-            - name: FAILOVER_HTTP_KEEP_ALIVE
-              value: "false"
-            {{- end }}
             - name: FAILOVER_DB_HOST
               value: {{ required "Set settings.FAILOVER_DB_HOST to the host of the control database, which all instances share." .Values.settings.FAILOVER_DB_HOST | quote }}
             {{- range $name, $value := omit .Values.settings "FAILOVER_DB_HOST" }}

@@ -189,12 +189,6 @@ final class ChartTest {
   }
 
   @Test
-  void ingressTurnsOffConnectionReuse() {
-    assertThat(renderTemplate(ALL_VALUES))
-        .containsPattern("FAILOVER_HTTP_KEEP_ALIVE\\s+value: \"false\"");
-  }
-
-  @Test
   void agentAddressIsTheServiceUnlessItIsSet() {
     assertThat(renderTemplate(Map.of()))
         .containsSubsequence(

@@ -101,7 +101,6 @@ final class EncryptedInstallation implements AutoCloseable {
     environment.put("FAILOVER_DB_CA_FILE", caFile);
     environment.put("FAILOVER_REDIS_URL", "rediss://:s3cret@localhost:" + redisPort);
     environment.put("FAILOVER_REDIS_CA_FILE", caFile);
-    environment.put("FAILOVER_HTTP_KEEP_ALIVE", "false");
     environment.put("FAILOVER_HTTPS_CERTIFICATE_FILE", file("shown.pem").toString());
     environment.put("FAILOVER_HTTPS_KEY_FILE", file("shown.key").toString());
     return Programs.freshSettings(directory.resolve("program"), environment);

@@ -80,8 +80,8 @@ public enum Setting {
   HTTP_PORT(PORT, "9080", "HTTP port"),
   HTTP_KEEP_ALIVE(
       oneOf("true", "false"),
-      "true",
-      "`false` sends `Connection: close`, so that a reverse proxy reuses no connection"),
+      "false",
+      "`true` reuses connections, which allows request smuggling behind a reverse proxy"),
   HTTPS_HOST(TEXT, "*", "HTTPS listen address"),
   HTTPS_PORT(PORT, "9443", "HTTPS port"),
   HTTPS_CERTIFICATE_FILE(FILE, "<self-signed>", "Certificate chain (PEM)"),

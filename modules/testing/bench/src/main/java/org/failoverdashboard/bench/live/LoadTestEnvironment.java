@@ -117,6 +117,7 @@ public final class LoadTestEnvironment implements AutoCloseable {
   private DashboardServer startInstance(String name, Map<String, String> variables) {
     Map<String, String> variablesWithoutLimits = new HashMap<>(variables);
     // What is asked here by one person would be too much for one.
+    variablesWithoutLimits.put("FAILOVER_HTTP_KEEP_ALIVE", "true");
     variablesWithoutLimits.put("FAILOVER_LIMITS_REQUESTS_PER_SECOND", "0");
     variablesWithoutLimits.put("FAILOVER_LIMITS_WEBSOCKETS_PER_PERSON", "0");
     // As at every start after the first with so many servers.
