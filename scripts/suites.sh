@@ -187,6 +187,10 @@ install_prerequisites() {
       need "$purpose" etcd-server etcd
       /usr/bin/python3 -c 'import etcd' 2>/dev/null || need "$purpose" python3-etcd
       need "$purpose" patroni
+      need "$purpose" redis-server
+      need "$purpose" iproute2 ip
+      need "$purpose" openssl
+      need "$purpose" curl
       ;;
     migration)
       need_hosts "$purpose"
