@@ -52,6 +52,7 @@ standby_settings() {
   local conninfo=$upstream drop='default_transaction_read_only|primary_conninfo|primary_slot_name|recovery_target[a-z_]*'
   without_fence | sed -E "/^($drop) *=/d; /^$keep_all_wal$/d"
   [[ $REPLICATION == *dbname* ]] || conninfo+=' dbname=postgres' # needed only for slot synchronization
+  [[ $REPLICATION =~ verify-full|require_auth ]] || ((version < 16)) || conninfo+=' require_auth=!password'
   setting primary_conninfo "$conninfo"
   setting primary_slot_name "$SLOT"
 }
