@@ -2547,7 +2547,7 @@ unfence() {
 # Prints "SYSTEM TIMELINE READ_ONLY PEER" if the peer responds.
 identify_peer() {
   local reply
-  reply=$(timeout 3 psql -w -XAtq -F ' ' -c IDENTIFY_SYSTEM -c 'SHOW transaction_read_only' 2>/dev/null \
+  reply=$(as_client "$REPLICATION" timeout 3 psql -w -XAtq -F ' ' -c IDENTIFY_SYSTEM -c 'SHOW transaction_read_only' 2>/dev/null \
     -d "$REPLICATION host=${1%:*} port=${1##*:} dbname=replication replication=true application_name=failover-guard") || return 0
   echo "$(head -n 1 <<<"$reply" | cut -d ' ' -f 1,2) ${reply##*$'\n'} $1"
 }
