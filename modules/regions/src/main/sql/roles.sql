@@ -55,7 +55,7 @@ DO $$ BEGIN
     EXECUTE 'GRANT ALTER SYSTEM ON PARAMETER hot_standby_feedback TO failover_act';
   END IF;
   IF current_setting('server_version_num')::int >= 170000 THEN
-    EXECUTE 'GRANT ALTER SYSTEM ON PARAMETER sync_replication_slots TO failover_act';
+    EXECUTE 'GRANT ALTER SYSTEM ON PARAMETER sync_replication_slots, synchronized_standby_slots TO failover_act';
   END IF;
 END $$;
 

@@ -82,13 +82,14 @@ release_passwords() {
   done < <(password_files)
 }
 
-# Without Failover Dashboard, nothing advances its copies of slots, and they would fill the disk.
+# Without Failover Dashboard, nothing advances its copies of slots, and they would fill the disk. A slot in a user's
+# synchronized_standby_slots stays. The managed list ends with a space.
 release_slots() {
   local slots slot unused
   slots=$(
     sql -v "unused=${UNUSED_SLOTS-}" -v "peers=${PEERS-}" -v "managed=${MANAGED_SLOTS-}" <<'SQL'
 SELECT slot_name, (slot_type = 'logical' OR slot_name = ANY (string_to_array(:'unused', ' ')))
-       AND coalesce(current_setting('synchronized_standby_slots', true), '') !~ ('\m' || slot_name || '\M')
+       AND coalesce(current_setting('synchronized_standby_slots', true), '') !~ ('\m' || slot_name || '\M(?!.* $)')
   FROM pg_replication_slots
  WHERE NOT active AND slot_name <> ALL (string_to_array(:'managed', ' '))
    AND (slot_type = 'physical' OR slot_name ~ '^failover_copy_' AND :'peers' = '')
@@ -243,6 +244,7 @@ main() {
   remove_temporary_retention
   reset_setting wal_keep_size '[0-9]+B'
   reset_setting max_slot_wal_keep_size '[0-9]+B'
+  reset_setting synchronized_standby_slots '[a-z0-9_, ]* '
   reset_setting synchronous_standby_names 'ANY 1 \(("[^"]+", )*"failover-dashboard: managed"\)'
   reload_if_requested
   release_host_access

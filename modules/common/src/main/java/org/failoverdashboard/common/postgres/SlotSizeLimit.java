@@ -16,7 +16,7 @@ public record SlotSizeLimit(long managedBytes, boolean setByUser) {
   public static final String SETTING = "max_slot_wal_keep_size";
 
   /** Before version 15, only a superuser can run {@code ALTER SYSTEM}. */
-  private static final String MAY_CHANGE_SQL =
+  static final String MAY_CHANGE_SQL =
       """
       select %s and has_table_privilege('pg_file_settings', 'select')
         and has_function_privilege('pg_show_all_file_settings()', 'execute')

@@ -31,6 +31,12 @@ public interface SlotHandover extends AutoCloseable {
    */
   boolean stopConsumers() throws NodeOperationException;
 
+  /**
+   * Removes the slots from a target that was not promoted. Their consumers can be ahead of it, and
+   * would skip commits if a failover promoted it.
+   */
+  default void cancel() {}
+
   /** Called once the target is the primary. */
   default void complete() {}
 

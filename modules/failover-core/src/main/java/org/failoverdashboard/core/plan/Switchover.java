@@ -102,6 +102,10 @@ public final class Switchover {
       if (!primaryStopped || !failover.state().isPromotionRecorded()) {
         options.shutdown().cancel();
       }
+      if (!failover.state().isPromotionRecorded()
+          && failover.state() != FailoverState.RECORDING_PROMOTION) {
+        options.slots().cancel();
+      }
     }
   }
 

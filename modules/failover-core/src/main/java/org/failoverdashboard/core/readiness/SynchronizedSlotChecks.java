@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.SynchronizedStandbySlots;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.core.slots.LogicalSlot;
@@ -54,7 +54,16 @@ final class SynchronizedSlotChecks {
               "If {node} is promoted, its logical subscribers may stall: synchronized_standby_slots makes them wait for {name}.",
               "List only the slots of the other standbys, and add a former primary's slot after it has rejoined."
                   + TRADE_OFF_NOTE,
-              SET_SLOTS_SQL));
+              SET_SLOTS_SQL),
+          new ReadinessCheck(
+              "logical-consumers-unprotected",
+              WORTH_KNOWING,
+              "a standby has a synchronized slot, and the primary's synchronized_standby_slots does not name that standby's slot",
+              SynchronizedSlotChecks::findUnlistedStandbys,
+              "Logical consumers can get ahead of {node}. A failover to it drops its synchronized slots, so that they stop instead of skipping commits.",
+              "Failover Dashboard lists a standby once it has caught up. That needs this grant, and PostgreSQL 17.7, 18.1 or later."
+                  + " If the list is your own, add the standby's slot, or reset the setting.",
+              "GRANT ALTER SYSTEM ON PARAMETER synchronized_standby_slots TO {value}"));
 
   private SynchronizedSlotChecks() {}
 
@@ -63,21 +72,46 @@ final class SynchronizedSlotChecks {
    */
   private static Stream<Hit> findProblemSlots(
       ServerInspection server, Function<String, Optional<String>> problemFinder) {
-    List<String> listedSlots =
-        Stream.of(
-                server
-                    .setting("synchronized_standby_slots")
-                    .toLowerCase(Locale.ROOT)
-                    .split("[\",\\s]+"))
-            .filter(slot -> !slot.isEmpty())
-            .toList();
-    String remainingSlots =
-        listedSlots.stream()
-            .filter(slot -> problemFinder.apply(slot).isEmpty())
-            .collect(Collectors.joining(", "));
+    List<String> listedSlots = listedSlots(server);
+    List<String> remainingSlots =
+        listedSlots.stream().filter(slot -> problemFinder.apply(slot).isEmpty()).toList();
+    String value =
+        hasManagedList(server)
+            ? SynchronizedStandbySlots.format(remainingSlots)
+            : String.join(", ", remainingSlots);
     return listedSlots.stream()
         .flatMap(slot -> problemFinder.apply(slot).stream())
-        .map(text -> Hit.onServer(server, text, remainingSlots));
+        .map(text -> Hit.onServer(server, text, value));
+  }
+
+  private static List<String> listedSlots(ServerInspection server) {
+    return Stream.of(
+            server
+                .setting(SynchronizedStandbySlots.SETTING)
+                .toLowerCase(Locale.ROOT)
+                .split("[\",\\s]+"))
+        .filter(slot -> !slot.isEmpty())
+        .toList();
+  }
+
+  private static boolean hasManagedList(ServerInspection server) {
+    return SynchronizedStandbySlots.isManaged(server.setting(SynchronizedStandbySlots.SETTING));
+  }
+
+  private static Stream<Hit> findUnlistedStandbys(ReadinessContext context) {
+    ServerInspection primary = context.primary().orElse(null);
+    if (primary == null
+        || !context.cluster().policy().preserveLogicalSlots()
+        || context.acts().isMonitorOnly()) {
+      return Stream.empty();
+    }
+    String role = primary.firstFact(Kind.SERVER).map(ServerInspection.Fact::more).orElse("");
+    return context
+        .promotionAllowedStandbys()
+        .filter(standby ->
+            standby.logicalSlots().slots().stream().anyMatch(it -> it.is(LogicalSlot.Flag.SYNCED)))
+        .filter(standby -> !listedSlots(primary).contains(standby.setting("primary_slot_name")))
+        .map(standby -> Hit.onServer(standby, "", role));
   }
 
   private static boolean hasFailoverSlot(ServerInspection primary) {
@@ -118,9 +152,10 @@ final class SynchronizedSlotChecks {
     // pg_basebackup copies primary_slot_name, so the primary can carry a name that a standby uses.
     boolean ownedByPrimary =
         context.primary().filter(it -> ownsSlot(it, slot) && !it.hasActiveSlot(slot)).isPresent();
-    return ownedByPrimary
-        || ownsSlot(standby, slot)
-        || !StandbyFindings.hasUsableSlot(standby, slot);
+    return !hasManagedList(standby)
+        && (ownedByPrimary
+            || ownsSlot(standby, slot)
+            || !StandbyFindings.hasUsableSlot(standby, slot));
   }
 
   private static boolean ownsSlot(ServerInspection server, String slot) {

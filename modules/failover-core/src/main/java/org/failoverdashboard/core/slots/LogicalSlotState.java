@@ -20,6 +20,8 @@ public record LogicalSlotState(Set<Condition> conditions, int freeSlots, List<Lo
     DECODES_ON_STANDBY,
     DELAYED,
     SENDS_FEEDBACK,
+    /** Slot synchronization is on, or {@code synchronized_standby_slots} is managed. */
+    SYNCHRONIZES_SLOTS,
     MAY_MANAGE_SLOTS,
     MAY_ENABLE_FEEDBACK,
     /** Slot synchronization is off, and its prerequisites other than feedback are met. */

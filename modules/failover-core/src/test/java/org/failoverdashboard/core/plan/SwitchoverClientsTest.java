@@ -25,7 +25,8 @@ final class SwitchoverClientsTest extends LivingPrimary
     assertThat(consumerPosition).isLessThanOrEqualTo(world.forkPosition);
     assertThat(world.log)
         .containsSubsequence(
-            "quiesce alpha", "stop consumers", "quiesce alpha", "promote beta", "slots moved");
+            "quiesce alpha", "stop consumers", "quiesce alpha", "promote beta", "slots moved")
+        .doesNotContain("slots removed");
   }
 
   @Test
@@ -36,7 +37,7 @@ final class SwitchoverClientsTest extends LivingPrimary
     assertThat(switchOver()).isEqualTo(new FailoverResult.Abandoned("logical-slot-loss", "cdc"));
     assertThat(world.alphaAcceptsWrites()).isTrue();
     assertThat(world.log)
-        .containsSubsequence("release alpha", "resume clients", "AFTER_FAILURE")
+        .containsSubsequence("release alpha", "resume clients", "AFTER_FAILURE", "slots removed")
         .doesNotContain("slots moved");
   }
 
@@ -98,6 +99,11 @@ final class SwitchoverClientsTest extends LivingPrimary
     }
     consumerPosition = world.server("alpha").position;
     return true;
+  }
+
+  @Override
+  public void cancel() {
+    world.log.add("slots removed");
   }
 
   @Override

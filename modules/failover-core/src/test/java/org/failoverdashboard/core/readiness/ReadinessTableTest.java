@@ -630,6 +630,8 @@ class ReadinessTableTest {
             it -> SynchronizedSlotChecksTest.withConsumer(it, "gone"),
             "logical-consumers-blocked alpha"),
         new Case(
+            SynchronizedSlotChecksTest::withSynchronizedSlot, "logical-consumers-unprotected beta"),
+        new Case(
             it ->
                 it.set("beta", "synchronized_standby_slots", "beta, gamma")
                     .addFact("beta", Kind.SLOT, "gamma", "", ""),

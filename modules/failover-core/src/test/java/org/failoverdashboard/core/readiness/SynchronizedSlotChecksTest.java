@@ -27,6 +27,30 @@ class SynchronizedSlotChecksTest {
         .logicalSlots("alpha", new LogicalSlotState(Set.of(), 1, List.of(slot)));
   }
 
+  static Answers withSynchronizedSlot(Answers servers) {
+    LogicalSlot slot =
+        new LogicalSlot("cdc", "shop", "pgoutput", new Lsn(1), 0, Set.of(LogicalSlot.Flag.SYNCED));
+    return servers
+        .set("beta", "primary_slot_name", "beta")
+        .logicalSlots("beta", new LogicalSlotState(Set.of(), 1, List.of(slot)));
+  }
+
+  @Test
+  void managedListsOfAProtectedStandbyCauseNoFinding() {
+    withSynchronizedSlot(servers)
+        .set("alpha", "synchronized_standby_slots", "beta ")
+        .set("beta", "synchronized_standby_slots", "failover_dashboard_promotion_check ");
+
+    assertThat(servers.findings("logical-consumers-unprotected")).isEmpty();
+    assertThat(servers.findings("subscribers-would-wait")).isEmpty();
+  }
+
+  @Test
+  void suggestedListStaysManaged() {
+    assertThat(withConsumer(servers, "gone ").findings(BLOCKED_CHECK_ID).getFirst().statement())
+        .contains("= ' ';");
+  }
+
   @Test
   void findingNamesBlockingSlotsAndSuggestsKeepingTheOthers() {
     withConsumer(servers, "Beta, \"idle\",gone, lost")

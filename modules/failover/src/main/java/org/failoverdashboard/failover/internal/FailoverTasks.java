@@ -31,6 +31,7 @@ import org.failoverdashboard.failover.internal.readiness.OwnershipStore;
 import org.failoverdashboard.failover.internal.readiness.ReadinessMonitor;
 import org.failoverdashboard.failover.internal.readiness.SafeguardStore;
 import org.failoverdashboard.failover.internal.repository.JdbcFailoverRepository;
+import org.failoverdashboard.failover.internal.servers.ConsumerProtectionReconciler;
 import org.failoverdashboard.failover.internal.servers.FenceMonitor;
 import org.failoverdashboard.failover.internal.servers.LogicalSlotReconciler;
 import org.failoverdashboard.failover.internal.servers.ReplicationSlotReconciler;
@@ -100,6 +101,7 @@ record FailoverTasks(
       JdbcVoteStore votes,
       HostAccessStore hostAccess,
       LogicalSlotReconciler logicalSlots,
+      ConsumerProtectionReconciler consumers,
       RegionMoveExecutor moves,
       DefaultSwitchoverScheduler scheduler,
       ArchiveGapStore archiveGaps,
@@ -118,6 +120,7 @@ record FailoverTasks(
             new Step("read-host-access", hostAccess::refresh),
             new Step("read-failovers", supervisors::readRecords),
             new Step("maintain-logical-slots", logicalSlots::reconcile),
+            new Step("protect-logical-consumers", consumers::reconcile),
             new Step("advance-moves", moves::reconcile),
             new Step("start-scheduled-switchovers", scheduler::reconcile),
             new Step("dispatch-operations", supervisors::dispatchOperations),

@@ -24,7 +24,7 @@ public record ServerReport(
   }
 
   /**
-   * @param awaited whether {@code synchronized_standby_slots} lists it
+   * @param awaited whether a user's {@code synchronized_standby_slots} lists it
    */
   public record Slot(String name, boolean logical, boolean active, boolean awaited) {}
 

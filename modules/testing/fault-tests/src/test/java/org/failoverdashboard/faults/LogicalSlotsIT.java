@@ -46,6 +46,9 @@ class LogicalSlotsIT {
   private static final String CREATE_CDC_SLOT_SQL =
       "select pg_create_logical_replication_slot('cdc', 'test_decoding')";
 
+  private static final String CREATE_FAILOVER_SLOT_SQL =
+      "select pg_create_logical_replication_slot('cdc', 'test_decoding', failover => true)";
+
   @TempDir Path directory;
 
   @Test
@@ -200,8 +203,7 @@ class LogicalSlotsIT {
       LabNode promoted = lab.awaitFailoverFrom(formerPrimary);
       lab.awaitWrite();
       SqlClient appClient = SqlClient.on(promoted.server(), "app");
-      appClient.execute(
-          "select pg_create_logical_replication_slot('cdc', 'test_decoding', failover => true)");
+      appClient.execute(CREATE_FAILOVER_SLOT_SQL);
 
       try (SlotConsumer consumer = new SlotConsumer(lab, "cdc")) {
         awaitBlockedConsumers(lab, "former (inactive)");
@@ -226,6 +228,104 @@ class LogicalSlotsIT {
         await(lab, "the consumer continues", () -> !consumer.receivedIds().isEmpty());
       }
     }
+  }
+
+  @Test
+  void consumerOutlastsALostStandbyAndAFailover() throws Exception {
+    try (FaultLab lab = plan(CREATE_FAILOVER_SLOT_SQL).start(directory);
+        SlotConsumer consumer = new SlotConsumer(lab, "cdc")) {
+      LabNode first = lab.primary();
+      LabNode second = lab.standbys().getFirst();
+      LabNode third = lab.standbys().getLast();
+      synchronizeSlots(lab, second, third);
+      awaitList(lab, first, slotOf(second) + ", " + slotOf(third) + " ");
+      awaitList(lab, second, "failover_dashboard_promotion_check ");
+
+      third.server().killHost();
+      awaitList(lab, first, slotOf(second) + " ");
+      consumer.assertComplete();
+
+      third.server().start();
+      awaitList(lab, first, slotOf(second) + ", " + slotOf(third) + " ");
+      await(
+          lab,
+          "both standbys are protected",
+          () ->
+              lab.controlDatabase
+                  .queryText("select cardinality(standbys) from consumer_protection")
+                  .equals("2"));
+      first.server().killHost();
+      lab.awaitFailoverFrom(first);
+      consumer.assertComplete();
+    }
+  }
+
+  @Test
+  void failoverWithoutTheGrantDropsSynchronizedSlots() throws Exception {
+    try (FaultLab lab = plan().start(directory)) {
+      LabNode first = lab.primary();
+      SqlClient.on(first.server(), "app")
+          .execute(
+              "revoke all on parameter synchronized_standby_slots from failover_act",
+              CREATE_FAILOVER_SLOT_SQL);
+      try (SlotConsumer _ = new SlotConsumer(lab, "cdc")) {
+        synchronizeSlots(lab, lab.standbys().toArray(LabNode[]::new));
+
+        first.server().killHost();
+        LabNode promoted = lab.awaitFailoverFrom(first);
+
+        await(
+            lab,
+            "the drop is reported",
+            () ->
+                lab.emittedEvents("node.slot_dropped").stream()
+                    .anyMatch(it -> it.reason().contains("could skip commits")));
+        assertThat(slots(lab, promoted, "true")).doesNotContain("cdc");
+      }
+    }
+  }
+
+  private static void synchronizeSlots(FaultLab lab, LabNode... standbys) {
+    for (LabNode standby : standbys) {
+      sqlClient(lab, lab.primary())
+          .execute("select pg_create_physical_replication_slot('" + slotOf(standby) + "', true)");
+      lab.execute(
+          standby,
+          "alter system set primary_slot_name = '" + slotOf(standby) + "'",
+          "alter system set hot_standby_feedback = on",
+          "alter system set sync_replication_slots = on",
+          "alter system set primary_conninfo = '"
+              + FaultLab.queryText(standby, "show primary_conninfo")
+              + " dbname=postgres'",
+          "select pg_reload_conf()");
+    }
+    // Slot maintenance stores these names only every 30 s.
+    for (LabNode standby : standbys) {
+      lab.controlDatabase.execute(
+          "insert into node_slot select id, '%s' from node where name = '%s' on conflict do nothing"
+              .formatted(slotOf(standby), standby.name()));
+    }
+    await(
+        lab,
+        "the slot is synchronized",
+        () -> {
+          dryRun(lab); // Refreshes the readiness checks sooner than their schedule.
+          sqlClient(lab, lab.primary()).execute("select pg_log_standby_snapshot()");
+          return Stream.of(standbys)
+                  .allMatch(it -> slots(lab, it, "synced and not temporary").contains("cdc"))
+              && !lab.controlDatabase.queryTexts("select cluster_id from consumer_protection").isEmpty();
+        });
+  }
+
+  private static String slotOf(LabNode node) {
+    return node.name().replace('-', '_');
+  }
+
+  private static void awaitList(FaultLab lab, LabNode node, String value) {
+    await(
+        lab,
+        node.name() + " lists " + value,
+        () -> sqlClient(lab, node).text("show synchronized_standby_slots").equals(value));
   }
 
   private static Finding awaitBlockedConsumers(FaultLab lab, String cause) {

@@ -36,7 +36,7 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
              case when pg_is_in_recovery() then coalesce(pg_last_wal_replay_lsn(), '0/0')
                else pg_current_wal_flush_lsn() end::text,
              string_to_array(
-               translate(current_setting('synchronized_standby_slots', true), '" ', ''), ','),
+               translate(lower(current_setting('synchronized_standby_slots', true)), '" ', ''), ','),
              coalesce((select setting from pg_settings
                        where name = 'primary_conninfo' and pg_is_in_recovery()), '')
       """;

@@ -17,8 +17,8 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
- * Moves the logical slots of one switchover. It needs no rollback: the primary's slots are
- * unchanged until the end, and {@link LogicalSlotReconciler} drops activated slots from a standby.
+ * Moves the logical slots of one switchover. The primary's slots are unchanged until the end. If
+ * {@link #cancel} fails, {@link LogicalSlotReconciler} drops the activated slots from the standby.
  */
 final class JdbcSlotHandover implements SlotHandover {
   static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -100,10 +100,25 @@ final class JdbcSlotHandover implements SlotHandover {
   }
 
   @Override
+  public void cancel() {
+    try {
+      for (LogicalSlot slot : activatedSlots) {
+        writer.execute(
+            cluster,
+            target,
+            new LogicalSlotRules.Drop(slot.name(), "its switchover was not completed"),
+            TIMEOUT);
+      }
+    } catch (NodeOperationException error) {
+      errors.failed("drop the logical slots of an incomplete switchover", error);
+    }
+  }
+
+  @Override
   public void complete() {
     try {
       for (LogicalSlot slot : preservedSlots) {
-        writer.dropOriginal(cluster, primary, slot);
+        writer.dropWithConsumer(cluster, primary, slot, "it has moved to the new primary");
       }
     } catch (NodeOperationException error) {
       errors.failed("drop the logical slots of the former primary", error);

@@ -36,6 +36,8 @@ public final class LogicalSlotSql {
         version >= 160000 as decodes_on_standby,
         current_setting('recovery_min_apply_delay') <> '0' as delayed,
         current_setting('hot_standby_feedback')::bool as sends_feedback,
+        current_setting('sync_replication_slots', true) = 'on'
+          or current_setting('synchronized_standby_slots', true) ~ ' $' as synchronizes_slots,
         me.rolsuper or me.rolreplication as may_manage_slots,
         'hot_standby_feedback' in (table settable) as may_enable_feedback,
         'sync_replication_slots' in (table settable) and current_setting('primary_slot_name') <> ''

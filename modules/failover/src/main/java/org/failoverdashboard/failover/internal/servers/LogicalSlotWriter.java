@@ -3,6 +3,8 @@ package org.failoverdashboard.failover.internal.servers;
 import java.time.Duration;
 import java.util.Map;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.AlterSystem;
+import org.failoverdashboard.common.postgres.SynchronizedStandbySlots;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.slots.LogicalSlot;
 import org.failoverdashboard.core.slots.LogicalSlotRules;
@@ -10,6 +12,7 @@ import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.jspecify.annotations.Nullable;
 
 /** Changes logical slots while this instance is the leader, and records the changes as events. */
 record LogicalSlotWriter(NodeSql sql, Leadership leadership, EventEmitter emitter, Actor instance) {
@@ -62,17 +65,33 @@ record LogicalSlotWriter(NodeSql sql, Leadership leadership, EventEmitter emitte
         "created from its copy for a switchover");
   }
 
-  void dropOriginal(Cluster cluster, Node formerPrimary, LogicalSlot slot)
+  void dropWithConsumer(Cluster cluster, Node node, LogicalSlot slot, String reason)
       throws NodeOperationException {
     requireLeader();
-    if (sql.run(formerPrimary, session -> LogicalSlotSql.dropOriginal(session, slot))) {
-      emitEvent(
-          cluster,
-          formerPrimary,
-          "node.slot_dropped",
-          slot.name(),
-          "it has moved to the new primary");
+    if (sql.run(node, session -> LogicalSlotSql.dropOriginal(session, slot))) {
+      emitEvent(cluster, node, "node.slot_dropped", slot.name(), reason);
     }
+  }
+
+  /** Sets the managed {@code synchronized_standby_slots}, or removes it for null. */
+  void setSynchronizedSlots(Cluster cluster, Node node, @Nullable String value)
+      throws NodeOperationException {
+    requireLeader();
+    sql.run(
+        node,
+        session -> {
+          AlterSystem.writeAndReload(session, SynchronizedStandbySlots.SETTING, value);
+          return true;
+        });
+    emitter.write(
+        cluster.name(),
+        "node.synchronized_slots_changed",
+        instance,
+        null,
+        value == null
+            ? "the managed synchronized_standby_slots was removed from " + node.name()
+            : "synchronized_standby_slots of %s is now '%s'".formatted(node.name(), value.strip()),
+        Map.of("node", node.name()));
   }
 
   private void requireLeader() throws NodeOperationException {

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.failoverdashboard.common.postgres.SlotSizeLimit;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.SynchronizedStandbySlots;
 import org.failoverdashboard.regions.api.edits.EditPlan.Effect;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Credentials;
@@ -61,6 +62,7 @@ public class ServerCleaner {
         if (cleanup.list()) {
           JdbcSynchronousReplicationService.restore(node, server, replacedValues);
         }
+        SynchronizedStandbySlots.resetIfManaged(server);
         for (String slot : cleanup.slots()) {
           Sql.call(server, DROP_SLOT_SQL, slot);
         }

@@ -23,7 +23,8 @@ final class ServerReportQuery {
       """
       select slot_name, slot_type = 'logical', active,
              exists (select from pg_settings
-                     where name = 'synchronized_standby_slots' and setting ~ ('\\m' || slot_name || '\\M'))
+                     where name = 'synchronized_standby_slots' and setting !~ ' $'
+                       and setting ~ ('\\m' || slot_name || '\\M'))
       from pg_replication_slots order by slot_name
       """;
 
