@@ -54,6 +54,7 @@ final class SetupIT {
       refusesWithoutChangingAnything(setupCommand);
       grantsNothingToOtherUsers(setupCommand);
       continuesAfterAPrintedScript(setupCommand);
+      makesANewSubscriptionSynchronous();
       secondRunChangesNothing(setupCommand);
       checkReportsDriftAndTheLinesToKeep();
       installsTheHaproxyFile();
@@ -138,6 +139,17 @@ final class SetupIT {
         .contains("127.0.0.1:5432 leads to the primary");
     assertThat(runCli(0, setupCommand + " --client-address 127.0.0.1"))
         .doesNotContain("haproxy.cfg");
+  }
+
+  private void makesANewSubscriptionSynchronous() throws IOException {
+    hosts.psql(
+        1,
+        "CREATE SUBSCRIPTION \"Feed\" CONNECTION 'host=/nowhere' PUBLICATION feed WITH (connect = false, slot_name = NONE);");
+
+    assertThat(runCli(0, "setup 10.77.0.1 --yes")).contains("subscription \"Feed\"");
+
+    assertThat(hosts.psql(1, "SELECT subsynccommit FROM pg_subscription;").strip()).isEqualTo("on");
+    hosts.psql(1, "DROP SUBSCRIPTION \"Feed\";");
   }
 
   private void secondRunChangesNothing(String setupCommand) throws IOException {

@@ -20,7 +20,8 @@ record HostConfiguration(
     ClusterLayout cluster,
     SetupAccounts accounts,
     List<String> dashboardAddresses,
-    String publicKey) {
+    String publicKey,
+    boolean synchronous) {
   private static final int FIRST_VERSION_WITH_SLOT_SYNC = 17;
 
   /** Returns the script for a host on which Patroni still runs. It adds only roles and logins. */
@@ -55,6 +56,9 @@ record HostConfiguration(
             .set("PUBLIC_KEY", publicKey)
             .set("PASSFILE", upstream.flatMap(it -> it.value("passfile")).orElse(""))
             .set("SCRIPT_SETTINGS", scriptSettings());
+    if (synchronous) {
+      script.set("SYNCHRONOUS", "yes");
+    }
     if (afterPatroni) {
       script.set("TAKEOVER", "yes");
     }

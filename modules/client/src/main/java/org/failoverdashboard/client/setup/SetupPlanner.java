@@ -90,7 +90,12 @@ public final class SetupPlanner {
     Map<String, String> regionsByNode = questions.askRegions(cluster, proposedNames);
     Durability durability = questions.askDurability(cluster);
     HostConfiguration configuration =
-        new HostConfiguration(cluster, accounts, dashboardAddresses(), registration.publicKey());
+        new HostConfiguration(
+            cluster,
+            accounts,
+            dashboardAddresses(),
+            registration.publicKey(),
+            isSynchronous(durability));
 
     planHosts(
         takeover == null
@@ -140,6 +145,14 @@ public final class SetupPlanner {
             .toList(),
         this::resumeHostChecks,
         takeover == null ? null : takeover.assess());
+  }
+
+  /** Whether commits will wait for a standby. */
+  private boolean isSynchronous(Durability durability) {
+    String currentGoal = cluster.inventory().path("policy").path("synchronous_goal").asText("none");
+    return durability == Durability.KEEP
+        ? !currentGoal.equals("none") || cluster.hasOwnStandbyNames()
+        : durability != Durability.ASYNC;
   }
 
   /** Keeps the addresses of earlier runs, which may belong to other instances. */

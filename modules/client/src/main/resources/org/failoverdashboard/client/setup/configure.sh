@@ -78,6 +78,18 @@ configure_server() {
   fi
 }
 
+# By default, a subscription confirms rows that no standby has, and its publisher never sends them again.
+configure_subscriptions() {
+  local subscriptions id name database
+  subscriptions=$(sql <<<"SELECT oid FROM pg_subscription WHERE lower(subsynccommit) NOT IN ('on', 'remote_apply', 'true', 'yes', '1') ORDER BY oid")
+  for id in $subscriptions; do
+    name=$(sql <<<"SELECT quote_ident(subname) FROM pg_subscription WHERE oid = $id")
+    database=$(sql <<<"SELECT datname FROM pg_database d JOIN pg_subscription s ON d.oid = subdbid WHERE s.oid = $id")
+    change "Set synchronous_commit = on for the subscription $name in $database; each of its transactions then waits for a standby" || continue
+    PGDATABASE=$database sql <<<"ALTER SUBSCRIPTION $name SET (synchronous_commit = on)"
+  done
+}
+
 alter_system() {
   local file=$data/postgresql.auto.conf
   request_reload
@@ -171,6 +183,7 @@ main() {
   if [ -z "${NEW_STANDBY-}" ] && is_running; then
     [ -z "${ROLES_SQL-}" ] || [ -e "$data/standby.signal" ] || configure_roles
     [ -n "${LOGINS_ONLY-}" ] || configure_server
+    [ -z "${SYNCHRONOUS-}" ] || [ -e "$data/standby.signal" ] || configure_subscriptions
   fi
   reload_if_requested
 }

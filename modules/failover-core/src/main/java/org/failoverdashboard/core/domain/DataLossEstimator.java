@@ -201,10 +201,16 @@ public final class DataLossEstimator {
   /** Whether the policy accepts this loss without an override. */
   static boolean isAllowed(DataLoss loss, Policy policy) {
     return switch (loss) {
-      case DataLoss.None _, DataLoss.Unwaited _ -> true;
-      case DataLoss.AtRisk risk ->
-          policy.maxLossBytes() > 0 && risk.knownBytes() <= policy.maxLossBytes();
+      case DataLoss.None _ -> true;
+      case DataLoss.Unwaited _ when subscriptions(loss).isEmpty() -> true;
+      case DataLoss.Unwaited _, DataLoss.AtRisk _ ->
+          policy.maxLossBytes() > 0 && loss.bytes() <= policy.maxLossBytes();
     };
+  }
+
+  /** Unlike a role, a subscription commits asynchronously without anyone having chosen that. */
+  private static List<String> subscriptions(DataLoss loss) {
+    return loss.exempt().stream().filter(owner -> owner.startsWith("SUBSCRIPTION ")).toList();
   }
 
   private static String splitBrainMessage(PreFailoverTopology preFailoverTopology, String reason) {
@@ -245,9 +251,19 @@ public final class DataLossEstimator {
 
   /** Describes the loss and the policy's limit. */
   public static String whyNotAllowed(DataLoss loss, Policy policy) {
-    return loss.describe()
-        + "; the policy's data loss limit is "
-        + UnitFormat.bytes(policy.maxLossBytes());
+    String limit = "; the policy's data loss limit is " + UnitFormat.bytes(policy.maxLossBytes());
+    if (subscriptions(loss).isEmpty()) {
+      return loss.describe() + limit;
+    }
+    return subscriptions(loss).stream()
+        .map(subscription -> "ALTER " + subscription + " SET (synchronous_commit = on)")
+        .collect(
+            Collectors.joining(
+                "; ",
+                "a subscription confirms rows before a standby has them, and its publisher does not send them again"
+                    + limit
+                    + "; while the primary is up, run in the subscription's database: ",
+                ""));
   }
 
   private static DataLoss atRiskLoss(

@@ -13,6 +13,7 @@ import org.failoverdashboard.core.api.PromotionCandidate;
 import org.failoverdashboard.core.api.StandbyPosition;
 import org.failoverdashboard.core.api.SynchronousCommitConfig;
 import org.failoverdashboard.regions.api.policy.FailureResponse;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -337,6 +338,18 @@ class DataLossEstimatorTest {
     assertThat(refusalRule(new DataLoss.AtRisk(101, "too much"))).contains("loss-not-allowed");
   }
 
+  @Test
+  void asynchronousSubscriptionCountsAgainstTheLossLimit() {
+    DataLoss loss = new DataLoss.Unwaited(10, List.of("ROLE app", "SUBSCRIPTION feed"));
+    assertThat(refusalRule(loss)).contains("loss-not-allowed");
+    assertThat(DataLossEstimator.whyNotAllowed(loss, Policy.DEFAULT))
+        .endsWith(": ALTER SUBSCRIPTION feed SET (synchronous_commit = on)");
+    assertThat(refusalRule(new DataLoss.Unwaited(10, List.of("ROLE app")))).isEmpty();
+
+    cluster.maxLossBytes(10);
+    assertThat(refusalRule(loss)).isEmpty();
+  }
+
   /** Exempt clients could keep committing alongside the new primary. */
   @ParameterizedTest
   @CsvSource({
@@ -347,6 +360,7 @@ class DataLossEstimatorTest {
   void asynchronousRolesBlockFailoverWhilePrimaryMayBeRunning(
       String exemption, @Nullable String rule) {
     DataLoss loss = new DataLoss.Unwaited(0, List.of(exemption));
+    cluster.maxLossBytes(100);
     assertThat(refusalRule(loss)).isEmpty();
 
     cluster.primaryMayBeAlive();

@@ -28,6 +28,7 @@ import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
 import org.failoverdashboard.monitoring.api.observations.TimelineProof;
 import org.failoverdashboard.monitoring.api.sql.ServerSettingsSql;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
 
 /**
  * Reads a server's state with one statement in one round trip. Supports PostgreSQL 13 and later.
@@ -78,13 +79,13 @@ final class NodeProbe {
           && (exemptNanos == null || now - exemptNanos > EXEMPTIONS_TTL.toNanos());
     }
 
-    String sql(boolean withExemptions) {
+    String sql(boolean withExemptions, boolean superuser) {
       if (before == null) {
         return files ? ProbeStatement.FIRST_SQL : ProbeStatement.FIRST_WITHOUT_FILES_SQL;
       }
       if (!before.inRecovery()) {
         return withExemptions
-            ? ProbeStatement.primarySqlWithExemptions(before.versionNumber())
+            ? ProbeStatement.primarySqlWithExemptions(before.versionNumber(), superuser)
             : ProbeStatement.PRIMARY_SQL;
       }
       return files ? ProbeStatement.REPEAT_SQL : ProbeStatement.REPEAT_WITHOUT_FILES_SQL;
@@ -147,7 +148,7 @@ final class NodeProbe {
     ProbeStatement.Sources sources = settingSources(connection);
     long startNanos = time.nanoTime();
     boolean withExemptions = known.needsExemptions(startNanos);
-    String sql = sources.applyTo(known.sql(withExemptions));
+    String sql = sources.applyTo(known.sql(withExemptions, withExemptions && isSuperuser(connection)));
     try (PreparedStatement statement = connection.prepareStatement(sql);
         ResultSet row = statement.executeQuery()) {
       row.next();
@@ -157,6 +158,10 @@ final class NodeProbe {
       servers.put(connection, new Known(known.files(), state, exemptionsReadNanos));
       return state;
     }
+  }
+
+  private static boolean isSuperuser(Connection connection) throws SQLException {
+    return "on".equals(connection.unwrap(PGConnection.class).getParameterStatus("is_superuser"));
   }
 
   private ProbeStatement.Sources settingSources(Connection connection) throws SQLException {

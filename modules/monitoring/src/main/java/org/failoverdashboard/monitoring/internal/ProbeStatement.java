@@ -113,8 +113,8 @@ final class ProbeStatement {
   private ProbeStatement() {}
 
   /** Returns the statement for a primary, including the synchronous commit exemptions. */
-  static String primarySqlWithExemptions(int versionNumber) {
-    return primarySql(ServerSettingsSql.exempt(versionNumber));
+  static String primarySqlWithExemptions(int versionNumber, boolean superuser) {
+    return primarySql(ServerSettingsSql.exempt(versionNumber, superuser));
   }
 
   private static String primarySql(String exemptionsSql) {

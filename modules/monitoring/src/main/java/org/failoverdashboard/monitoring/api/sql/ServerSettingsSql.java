@@ -120,9 +120,9 @@ public final class ServerSettingsSql {
   /**
    * Returns SQL for the array of roles, databases and subscriptions whose commits do not wait for a
    * standby's flush, except the monitoring role. Subscriptions default to off, and before version
-   * 14 their setting is not publicly readable.
+   * 14 only a superuser can read their setting.
    */
-  public static String exempt(int versionNumber) {
+  public static String exempt(int versionNumber, boolean superuser) {
     return """
     (select coalesce(array_agg(owner order by owner), '{}') from (
        select owner || case value when 'remote_write' then '%s' else '' end as owner
@@ -136,7 +136,9 @@ public final class ServerSettingsSql {
             OWNER_SETTINGS_SQL,
             WAITS_FOR_FLUSH_SQL,
             MONITORING_ROLE_SQL,
-            versionNumber < 140_000 ? "true" : "lower(subsynccommit) not " + WAITS_FOR_FLUSH_SQL);
+            versionNumber < 140_000 && !superuser
+                ? "true"
+                : "lower(subsynccommit) not " + WAITS_FOR_FLUSH_SQL);
   }
 
   /** Returns the exempt owners whose commits are acknowledged without any standby. */
