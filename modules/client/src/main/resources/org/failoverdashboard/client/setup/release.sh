@@ -88,11 +88,11 @@ release_slots() {
   local slots slot unused
   slots=$(
     sql -v "unused=${UNUSED_SLOTS-}" -v "peers=${PEERS-}" -v "managed=${MANAGED_SLOTS-}" <<'SQL'
-SELECT slot_name, (slot_type = 'logical' OR slot_name = ANY (string_to_array(:'unused', ' ')))
+SELECT slot_name, (slot_name ~ '^failover_copy_' OR slot_name = ANY (string_to_array(:'unused', ' ')))
        AND coalesce(current_setting('synchronized_standby_slots', true), '') !~ ('\m' || slot_name || '\M(?!.* $)')
   FROM pg_replication_slots
  WHERE NOT active AND slot_name <> ALL (string_to_array(:'managed', ' '))
-   AND (slot_type = 'physical' OR slot_name ~ '^failover_copy_' AND :'peers' = '')
+   AND CASE WHEN slot_name ~ '^failover_copy_' THEN :'peers' = '' ELSE slot_type = 'physical' END
 SQL
   )
   [ -z "$slots" ] || while read -r slot unused; do

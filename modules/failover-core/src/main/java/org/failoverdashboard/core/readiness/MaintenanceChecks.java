@@ -60,10 +60,9 @@ final class MaintenanceChecks {
               StandbyFindings::findMissingExternalSlots,
               "{node} lacks the slot {name}, used by an external consumer such as a"
                   + " backup tool, which would stop and miss WAL after a failover.",
-              "Create the slot right after a failover, before the consumer reconnects,"
-                  + " and take a new base backup. Creating it earlier would retain WAL"
-                  + " indefinitely.",
-              "SELECT pg_create_physical_replication_slot('{name}', true)"),
+              "Failover Dashboard normally copies the slot within a minute. That needs the"
+                  + " REPLICATION attribute, room in max_replication_slots, and a slot name of at"
+                  + " most 46 characters."),
           new ReadinessCheck(
               "logical-slot-stays",
               WORTH_KNOWING,

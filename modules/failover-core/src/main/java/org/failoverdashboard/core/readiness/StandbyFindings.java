@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.network.HostPort;
+import org.failoverdashboard.common.postgres.WalSlotCopy;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
@@ -104,7 +105,7 @@ final class StandbyFindings {
                         command.name())));
   }
 
-  /** Slots of standbys are maintained on every node; those of external consumers are not. */
+  /** Finds the slots of external consumers that a standby has neither itself nor as a copy. */
   static Stream<Hit> findMissingExternalSlots(ReadinessContext context) {
     List<String> standbySlots =
         context.servers().stream().map(it -> it.setting("primary_slot_name")).toList();
@@ -115,10 +116,14 @@ final class StandbyFindings {
             .map(Fact::name)
             .toList();
     return context
-        .standbys()
+        .promotionAllowedStandbys()
         .flatMap(standby ->
             externalSlots.stream()
-                .filter(slot -> standby.all(Kind.SLOT).noneMatch(it -> it.name().equals(slot)))
+                .filter(slot ->
+                    standby
+                        .all(Kind.SLOT)
+                        .map(Fact::name)
+                        .noneMatch(it -> it.equals(slot) || it.equals(WalSlotCopy.nameFor(slot))))
                 .map(slot -> Hit.onServer(standby, slot, "")));
   }
 

@@ -430,7 +430,9 @@ class ReadinessTableTest {
             "silence-waits",
             "region-prevents-failover"),
         new Case(
-            _ -> new Answers(healthyWithExemption("SUBSCRIPTION feed")), "does-not-wait alpha"),
+            _ -> new Answers(healthyWithExemption("SUBSCRIPTION feed")),
+            "does-not-wait alpha",
+            "loss-not-allowed"),
         new Case(it -> it.removeFacts("beta", Kind.RECEIVER), "no-wal beta"),
         new Case(
             it ->

@@ -3,6 +3,7 @@ package org.failoverdashboard.failover.domain;
 import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.common.postgres.SlotSizeLimit;
+import org.failoverdashboard.common.postgres.WalSlotCopy;
 import org.failoverdashboard.core.slots.LogicalSlot;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -27,7 +28,9 @@ public record SlotLimitState(boolean inRecovery, Set<String> slots, SlotSizeLimi
     boolean holdsOnlyCopies =
         inRecovery
             && !slots.isEmpty()
-            && slots.stream().allMatch(it -> nodeSlots.contains(it) || LogicalSlot.isCopy(it));
+            && slots.stream()
+                .allMatch(it ->
+                    nodeSlots.contains(it) || LogicalSlot.isCopy(it) || WalSlotCopy.isCopy(it));
     long megabytes =
         Math.min(Math.ceilDiv(cluster.policy().slotLimitBytes(), MEGABYTE), Integer.MAX_VALUE);
     long desired = holdsOnlyCopies && !limit.setByUser() ? megabytes * MEGABYTE : 0;

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.WalSlotCopy;
 import org.failoverdashboard.failover.domain.SlotTask.Advance;
 import org.failoverdashboard.failover.domain.SlotTask.Create;
 import org.failoverdashboard.failover.domain.SlotTask.Drop;
@@ -58,15 +60,12 @@ public final class SlotRules {
    */
   public static List<SlotTask> tasks(
       Cluster cluster, List<ServerSlotState> servers, Map<NodeId, String> slotNamesByNode) {
-    boolean primaryPresent =
-        servers.stream()
-            .anyMatch(it -> it.node().id().equals(cluster.primary()) && !it.inRecovery());
-    return primaryPresent
-        ? new SlotRules(cluster, servers, slotNamesByNode)
-            .planTasks().stream()
-                .filter(task -> !cluster.paused() || runsDuringPause(cluster, task))
-                .toList()
-        : List.of();
+    return servers.stream()
+        .filter(it -> it.node().id().equals(cluster.primary()) && !it.inRecovery())
+        .flatMap(
+            primary -> new SlotRules(cluster, servers, slotNamesByNode).planTasks(primary).stream())
+        .filter(task -> !cluster.paused() || runsDuringPause(cluster, task))
+        .toList();
   }
 
   /** A pause leaves only the tasks that keep the copies from filling a disk. */
@@ -74,11 +73,18 @@ public final class SlotRules {
     return switch (task) {
       case Advance _, Warn _ -> true;
       case Drop drop -> drop.overLimit() && !drop.on().id().equals(cluster.primary());
-      case Create _, Renew _ -> false;
+      case Create _, Renew _, SlotTask.CreateCopy _, SlotTask.Activate _ -> false;
     };
   }
 
-  private List<SlotTask> planTasks() {
+  private List<SlotTask> planTasks(ServerSlotState primary) {
+    WalConsumerSlotRules consumerRules =
+        new WalConsumerSlotRules(
+            primary,
+            cluster.nodes().stream()
+                .map(node -> slotNamesByNode.getOrDefault(node.id(), ""))
+                .collect(Collectors.toSet()),
+            cluster.policy().slotLimitBytes());
     List<SlotTask> tasks = new ArrayList<>();
     for (ServerSlotState server : servers) {
       if (!server.node().maintenance()) {
@@ -90,8 +96,10 @@ public final class SlotRules {
         tasks.addAll(upkeepTasks);
         server.slots().stream()
             .filter(slot -> !slot.active() && upkeepTasks.stream().noneMatch(targetsSlot(slot)))
+            .filter(slot -> !WalSlotCopy.isCopy(slot.name()))
             .flatMap(slot -> planLeftoverSlot(server, slot).stream())
             .forEach(tasks::add);
+        consumerRules.tasks(server).forEach(tasks::add);
       }
     }
     return tasks;

@@ -13,6 +13,12 @@ public sealed interface SlotTask {
   /** A slot for a standby, keeping WAL from now on. */
   record Create(Node on, String slot, Node reader) implements SlotTask {}
 
+  /** A copy of a WAL consumer's slot, on a standby. */
+  record CreateCopy(Node on, String slot) implements SlotTask {}
+
+  /** A WAL consumer's slot on a new primary, at the position of its copy. */
+  record Activate(Node on, String slot) implements SlotTask {}
+
   /** Releases the WAL that the slot's standby has flushed. */
   record Advance(Node on, String slot, Lsn to) implements SlotTask {}
 

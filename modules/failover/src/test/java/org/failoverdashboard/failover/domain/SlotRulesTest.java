@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Alpha is the primary; beta and gamma stream from it, each by the slot of its name. */
 class SlotRulesTest {
   private static final long LIMIT_BYTES = 1_000;
+  private static final String BARMAN_COPY = "failover_copy_of_barman";
 
   private final Node alpha = node("alpha", 1, Promotion.ALLOWED, false);
   private Node beta = node("beta", 2, Promotion.ALLOWED, false);
@@ -381,6 +382,59 @@ class SlotRulesTest {
         new ReplicationSlot("gamma", true, new Lsn(80), 0, false, false));
     setSlots("beta", new ReplicationSlot("gamma", false, new Lsn(80), 0, false, false));
     setSlots("gamma", new ReplicationSlot("beta", false, new Lsn(80), 0, false, false));
+  }
+
+  @Test
+  void copiesAndAdvancesTheSlotOfAWalConsumer() {
+    setUpAllSlots();
+    addSlot("alpha", "barman", true, 60, 40);
+    addSlot("beta", BARMAN_COPY, false, 10, 90);
+
+    assertThat(tasks())
+        .containsExactly(
+            new Advance(beta, BARMAN_COPY, new Lsn(60)),
+            new SlotTask.CreateCopy(gamma, BARMAN_COPY));
+  }
+
+  @Test
+  void dropsTheCopyOfADroppedSlotButNotAUsersSlotOfTheSameName() {
+    setUpAllSlots();
+    addSlot("beta", BARMAN_COPY, false, 10, 90);
+    addSlot("beta", "barman", false, 10, 90);
+
+    assertThat(tasks())
+        .containsExactly(new Drop(beta, BARMAN_COPY, "the copy is no longer needed"));
+  }
+
+  @Test
+  void newPrimaryKeepsItsCopyUntilTheConsumerConnects() {
+    setUpAllSlots();
+    addSlot("alpha", BARMAN_COPY, false, 10, 90);
+    addSlot("beta", BARMAN_COPY, false, 10, 90);
+    assertThat(tasks()).containsExactly(new SlotTask.Activate(alpha, "barman"));
+
+    addSlot("alpha", "barman", false, 10, 90);
+    assertThat(tasks()).isEmpty();
+
+    addSlot("alpha", "barman", true, 10, 90);
+    assertThat(tasks()).contains(new Drop(alpha, BARMAN_COPY, "the copy is no longer needed"));
+  }
+
+  @Test
+  void dropsAnActivatedSlotThatItsConsumerNeverUsesAtTheLimit() {
+    setUpAllSlots();
+    addSlot("alpha", BARMAN_COPY, false, 10, LIMIT_BYTES + 1);
+    addSlot("alpha", "barman", false, 10, LIMIT_BYTES + 1);
+
+    assertThat(tasks())
+        .filteredOn(Drop.class::isInstance)
+        .extracting(SlotTask::slot)
+        .containsExactly("barman", BARMAN_COPY);
+  }
+
+  private void addSlot(String node, String name, boolean active, long restart, long retained) {
+    slots.get(node).removeIf(it -> it.name().equals(name));
+    slots.get(node).add(new ReplicationSlot(name, active, new Lsn(restart), retained, false, false));
   }
 
   private void setUpCascade() {

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.failoverdashboard.common.postgres.WalSlotCopy;
 import org.failoverdashboard.regions.api.edits.EditPlan.Effect;
 import org.failoverdashboard.regions.api.edits.EditPlan.EffectKind;
 import org.failoverdashboard.regions.domain.ServerReport.Slot;
@@ -67,7 +68,9 @@ final class CleanupRules {
     boolean keepsSlots = false;
     for (Slot slot : server.slots()) {
       DeclaredNode owner = slot.logical() ? null : ownerOf(slot);
-      if (slot.active() || (owner == null && !LOGICAL_COPY.matcher(slot.name()).matches())) {
+      boolean consumerCopy =
+          LOGICAL_COPY.matcher(slot.name()).matches() || WalSlotCopy.isCopy(slot.name());
+      if (slot.active() || (owner == null && !consumerCopy)) {
         continue;
       }
       if (owner == null || isCopy(slot, owner, node)) {

@@ -3,7 +3,9 @@ package org.failoverdashboard.failover.internal.servers;
 import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -218,15 +220,19 @@ public final class ConsumerProtectionReconciler {
         || store.switchedOverTo(cluster.id(), primary.id())) {
       return;
     }
-    for (LogicalSlot slot : sql.run(primary, LogicalSlotSql::read).slots()) {
-      if (slot.is(LogicalSlot.Flag.SYNCED)) {
-        writer.dropWithConsumer(
-            cluster,
-            primary,
-            slot,
-            "its consumer could skip commits, because the former primary's synchronized_standby_slots"
-                + " did not cover this node. Create the slot again, and resynchronize the consumer");
-      }
+    // A slot whose consumer cannot be disconnected fails, so it must not precede the others.
+    List<LogicalSlot> slots =
+        sql.run(primary, LogicalSlotSql::read).slots().stream()
+            .filter(it -> it.is(LogicalSlot.Flag.SYNCED))
+            .sorted(Comparator.comparing(it -> it.is(LogicalSlot.Flag.PROTECTED_CONSUMER)))
+            .toList();
+    for (LogicalSlot slot : slots) {
+      writer.dropWithConsumer(
+          cluster,
+          primary,
+          slot,
+          "its consumer could skip commits, because the former primary's synchronized_standby_slots"
+              + " did not cover this node. Create the slot again, and resynchronize the consumer");
     }
   }
 

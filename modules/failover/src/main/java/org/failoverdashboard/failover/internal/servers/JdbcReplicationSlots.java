@@ -13,6 +13,7 @@ import java.util.Set;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.SlotSizeLimit;
 import org.failoverdashboard.common.postgres.Sql;
+import org.failoverdashboard.common.postgres.WalSlotCopy;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.failover.domain.ReplicationSlot;
 import org.failoverdashboard.failover.domain.ServerSlotState;
@@ -187,6 +188,14 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
     return switch (task) {
       case SlotTask.Create create ->
           returnsRow(create.on(), CREATE_SLOT_SQL, create.slot(), create.slot());
+      case SlotTask.CreateCopy copy ->
+          returnsRow(copy.on(), CREATE_SLOT_SQL, copy.slot(), copy.slot());
+      case SlotTask.Activate activate ->
+          returnsRow(
+              activate.on(),
+              "select pg_copy_physical_replication_slot(?::name, ?::name)",
+              WalSlotCopy.nameFor(activate.slot()),
+              activate.slot());
       case SlotTask.Advance advance ->
           returnsRow(advance.on(), ADVANCE_SLOT_SQL, advance.to().toString(), advance.slot());
       case SlotTask.Renew renew ->

@@ -200,7 +200,7 @@ public final class ReplicationSlotReconciler {
         saveChangedValues(servers, ServerSlotState::ownSlot, storedValues, slotNameStore);
     List<SlotTask> tasks = SlotRules.tasks(cluster, List.copyOf(servers), allSlotNames);
     // Another instance may just have deleted a node and dropped its copies.
-    if (tasks.stream().anyMatch(SlotTask.Create.class::isInstance)
+    if (tasks.stream().anyMatch(it -> it instanceof SlotTask.Create || it instanceof SlotTask.CreateCopy)
         && !slotNameStore.isCurrent(cluster)) {
       return;
     }
@@ -345,6 +345,10 @@ public final class ReplicationSlotReconciler {
                 .formatted(create.on().name(), create.reader().name());
         writeEvent(cluster, "node.slot_created", task, reason);
       }
+      case SlotTask.CreateCopy _ ->
+          writeEvent(cluster, "node.slot_created", task, "a copy of a WAL consumer's slot");
+      case SlotTask.Activate _ ->
+          writeEvent(cluster, "node.slot_created", task, "created from its copy after a promotion");
       case SlotTask.Renew renew ->
           writeEvent(cluster, "node.slot_created", task, "recreated because " + renew.reason());
       case SlotTask.Drop drop -> writeEvent(cluster, "node.slot_dropped", task, drop.reason());

@@ -103,6 +103,25 @@ final class JdbcReplicationSlotsIT {
   }
 
   @Test
+  void slotOfAWalConsumerSurvivesAFailover() throws Exception {
+    reconcileSlots(oldPrimary);
+    execute(oldPrimary, "select pg_create_physical_replication_slot('barman', true)");
+    // The third server stands for a consumer outside the cluster.
+    streamFromSlot(laggingStandby, "barman");
+    awaitTrue(oldPrimary, SLOT_COLUMN_SQL.formatted("active", "barman"));
+    reconcileSlots(oldPrimary, 0, oldPrimary, candidate);
+    String position = restartLsn(candidate, "failover_copy_of_barman");
+    oldPrimary.server().killHost();
+    JdbcNodeOperations servers = NodeOperationsFixture.create(connections, time);
+    servers.detach(node(candidate), TIMEOUT);
+    servers.promote(node(candidate), TIMEOUT);
+
+    reconcileSlots(candidate, 0, candidate);
+
+    assertThat(restartLsn(candidate, "barman")).isEqualTo(position);
+  }
+
+  @Test
   void newPrimaryRetainsWalForLaggingStandby() throws Exception {
     reconcileSlots(oldPrimary);
     assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
