@@ -26,6 +26,7 @@ import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.SlotSizeLimit;
+import org.failoverdashboard.common.postgres.SynchronizedStandbySlots;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.plan.NodeOperations;
@@ -119,6 +120,28 @@ final class JdbcReplicationSlotsIT {
     reconcileSlots(candidate, 0, candidate);
 
     assertThat(restartLsn(candidate, "barman")).isEqualTo(position);
+  }
+
+  @Test
+  void resetsOnlyAManagedSynchronizedStandbySlots() throws Exception {
+    String show = "show synchronized_standby_slots";
+    for (String value : List.of("", "mine", "managed ", " ")) {
+      execute(oldPrimary, "alter system set synchronized_standby_slots = '" + value + "'");
+      execute(oldPrimary, "select pg_reload_conf()");
+      awaitQueryResult(oldPrimary, show, value);
+      boolean managed = value.endsWith(" ");
+      assertThat(sql.run(node(oldPrimary), SynchronizedStandbySlots::readIfChangeable))
+          .contains(new SynchronizedStandbySlots(managed ? value : null, !managed));
+
+      sql.run(
+          node(oldPrimary),
+          connection -> {
+            SynchronizedStandbySlots.resetIfManaged(connection);
+            return true;
+          });
+
+      awaitQueryResult(oldPrimary, show, managed ? "" : value);
+    }
   }
 
   @Test
