@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.postgres.SynchronizedStandbySlots;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Finding;
@@ -237,8 +238,9 @@ class LogicalSlotsIT {
       LabNode first = lab.primary();
       LabNode second = lab.standbys().getFirst();
       LabNode third = lab.standbys().getLast();
+      String both = SynchronizedStandbySlots.format(List.of(slotOf(second), slotOf(third)));
       synchronizeSlots(lab, second, third);
-      awaitList(lab, first, slotOf(second) + ", " + slotOf(third) + " ");
+      awaitList(lab, first, both);
       awaitList(lab, second, "failover_dashboard_promotion_check ");
 
       third.server().killHost();
@@ -246,7 +248,7 @@ class LogicalSlotsIT {
       consumer.assertComplete();
 
       third.server().start();
-      awaitList(lab, first, slotOf(second) + ", " + slotOf(third) + " ");
+      awaitList(lab, first, both);
       await(
           lab,
           "both standbys are protected",
