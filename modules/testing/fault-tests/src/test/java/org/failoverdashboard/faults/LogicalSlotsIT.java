@@ -233,8 +233,9 @@ class LogicalSlotsIT {
 
   @Test
   void consumerOutlastsALostStandbyAndAFailover() throws Exception {
+    // The primary comes last, because libpq tries no host after a proxy that closes the connection.
     try (FaultLab lab = plan(CREATE_FAILOVER_SLOT_SQL).start(directory);
-        SlotConsumer consumer = new SlotConsumer(lab, "cdc")) {
+        SlotConsumer consumer = new SlotConsumer(lab, "cdc", lab.cluster.nodes().reversed())) {
       LabNode first = lab.primary();
       LabNode second = lab.standbys().getFirst();
       LabNode third = lab.standbys().getLast();
@@ -463,11 +464,15 @@ class LogicalSlotsIT {
     private final Process process;
 
     SlotConsumer(FaultLab lab, String slot) throws IOException {
+      this(lab, slot, lab.cluster.nodes());
+    }
+
+    SlotConsumer(FaultLab lab, String slot, List<LabNode> nodes) throws IOException {
       this.lab = lab;
       this.output = Files.createFile(lab.directory.resolve(slot + ".changes"));
       LabCluster cluster = lab.cluster;
       String uri =
-          cluster.nodes().stream()
+          nodes.stream()
               .filter(node -> node.server().isRunning())
               .map(node -> node.address().toString())
               .collect(
