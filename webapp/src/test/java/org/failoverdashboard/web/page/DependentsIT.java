@@ -82,7 +82,7 @@ final class DependentsIT {
       SqlClient.on(node)
           .execute(
               "select pg_reload_conf()",
-              "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = 'barman'");
+              "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name ~ 'barman$'");
     }
     system.awaitCondition(
         "no test client is listed",
