@@ -431,7 +431,9 @@ class ReadinessTableTest {
             "silence-waits",
             "region-prevents-failover"),
         new Case(
-            _ -> new Answers(healthyWithExemption("SUBSCRIPTION feed")), "does-not-wait alpha"),
+            _ -> new Answers(healthyWithExemption("SUBSCRIPTION feed")),
+            "does-not-wait alpha",
+            "loss-not-allowed"),
         new Case(it -> it.removeFacts("beta", Kind.RECEIVER), "no-wal beta"),
         new Case(
             it ->
@@ -630,6 +632,8 @@ class ReadinessTableTest {
         new Case(
             it -> SynchronizedSlotChecksTest.withConsumer(it, "gone"),
             "logical-consumers-blocked alpha"),
+        new Case(
+            SynchronizedSlotChecksTest::withSynchronizedSlot, "logical-consumers-unprotected beta"),
         new Case(
             it ->
                 it.set("beta", "synchronized_standby_slots", "beta, gamma")

@@ -26,6 +26,7 @@ import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.postgres.SlotSizeLimit;
+import org.failoverdashboard.common.postgres.SynchronizedStandbySlots;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.plan.NodeOperations;
@@ -100,6 +101,47 @@ final class JdbcReplicationSlotsIT {
   void stop() throws SQLException {
     connections.close();
     cluster.close();
+  }
+
+  @Test
+  void slotOfAWalConsumerSurvivesAFailover() throws Exception {
+    reconcileSlots(oldPrimary);
+    execute(oldPrimary, "select pg_create_physical_replication_slot('barman', true)");
+    // The third server stands for a consumer outside the cluster.
+    streamFromSlot(laggingStandby, "barman");
+    awaitTrue(oldPrimary, SLOT_COLUMN_SQL.formatted("active", "barman"));
+    reconcileSlots(oldPrimary, 0, oldPrimary, candidate);
+    String position = restartLsn(candidate, "failover_copy_of_barman");
+    oldPrimary.server().killHost();
+    JdbcNodeOperations servers = NodeOperationsFixture.create(connections, time);
+    servers.detach(node(candidate), TIMEOUT);
+    servers.promote(node(candidate), TIMEOUT);
+
+    reconcileSlots(candidate, 0, candidate);
+
+    assertThat(restartLsn(candidate, "barman")).isEqualTo(position);
+  }
+
+  @Test
+  void resetsOnlyAManagedSynchronizedStandbySlots() throws Exception {
+    String show = "show synchronized_standby_slots";
+    for (String value : List.of("", "mine", "managed ", " ")) {
+      execute(oldPrimary, "alter system set synchronized_standby_slots = '" + value + "'");
+      execute(oldPrimary, "select pg_reload_conf()");
+      awaitQueryResult(oldPrimary, show, value);
+      boolean managed = value.endsWith(" ");
+      assertThat(sql.run(node(oldPrimary), SynchronizedStandbySlots::readIfChangeable))
+          .contains(new SynchronizedStandbySlots(managed ? value : null, !managed));
+
+      sql.run(
+          node(oldPrimary),
+          connection -> {
+            SynchronizedStandbySlots.resetIfManaged(connection);
+            return true;
+          });
+
+      awaitQueryResult(oldPrimary, show, managed ? "" : value);
+    }
   }
 
   @Test
