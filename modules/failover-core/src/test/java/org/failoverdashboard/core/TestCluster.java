@@ -699,16 +699,16 @@ public final class TestCluster {
   public Cluster cluster() {
     NodeId primaryId = primary == null ? null : node(primary).id();
     return new Cluster(
-        new ClusterId(new UUID(0, 1)),
-        "orders",
-        policy(),
-        List.copyOf(nodes.values()),
-        7,
-        primaryId,
-        paused,
-        pausedBy,
-        List.of(),
-        1)
+            new ClusterId(new UUID(0, 1)),
+            "orders",
+            policy(),
+            List.copyOf(nodes.values()),
+            7,
+            primaryId,
+            paused,
+            pausedBy,
+            List.of(),
+            1)
         .withLatest(quorum);
   }
 

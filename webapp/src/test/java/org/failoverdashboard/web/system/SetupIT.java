@@ -208,7 +208,13 @@ final class SetupIT {
     assertThat(hosts.onApplicationHost(sshCommand + "5432 check").text())
         .contains("script\t\tpassed");
     for (String command :
-        List.of("<<<id", "id", "'5432 check; id'", "'5432 check $(id)'", "../x check", "5432 unfence")) {
+        List.of(
+            "<<<id",
+            "id",
+            "'5432 check; id'",
+            "'5432 check $(id)'",
+            "../x check",
+            "5432 unfence")) {
       assertThat(hosts.onApplicationHost(sshCommand + command).text())
           .as(command)
           .contains("only the actions")

@@ -24,7 +24,8 @@ final class ClusterImpact {
     boolean unverified =
         loss == LossState.POSSIBLE
             && cluster.unreviewedLosses().isEmpty()
-            && failovers(cluster).allMatch(it -> it.lossUnverified() || IncidentAlerts.isLossless(it));
+            && failovers(cluster)
+                .allMatch(it -> it.lossUnverified() || IncidentAlerts.isLossless(it));
     return new AffectedCluster(
         cluster.view().name(), cluster.view().tags(), nodes, writes(cluster), loss, unverified);
   }

@@ -101,7 +101,8 @@ class AlertRecoveryTest {
             null,
             List.of(),
             false,
-            List.of(active), Set.of());
+            List.of(active),
+            Set.of());
 
     assertThat(new AlertRecovery(Fleets.facts(returned)).assess(alert))
         .isEqualTo(RecoveryVerdict.recovered("The load balancer polls again"));

@@ -564,7 +564,9 @@ class AlertRulesTest {
         null,
         null,
         null,
-        wait, false, null);
+        wait,
+        false,
+        null);
   }
 
   private static Incident incidentActingAt(Instant actsAt) {

@@ -28,7 +28,15 @@ class LostRegionAlertsTest {
             kinds(
                 0,
                 new ClusterAlertFacts(
-                    cluster.view(), null, List.of(), null, null, List.of(), true, List.of(), Set.of())))
+                    cluster.view(),
+                    null,
+                    List.of(),
+                    null,
+                    null,
+                    List.of(),
+                    true,
+                    List.of(),
+                    Set.of())))
         .isEmpty();
   }
 

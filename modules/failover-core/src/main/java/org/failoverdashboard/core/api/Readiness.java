@@ -199,7 +199,9 @@ public record Readiness(
     return blockers().isEmpty();
   }
 
-  /** Returns the cluster-wide findings and failed checks that make it not ready, most severe first. */
+  /**
+   * Returns the cluster-wide findings and failed checks that make it not ready, most severe first.
+   */
   public List<Finding> blockers() {
     return Stream.concat(
             clusterBlockers(Severity::preventsReadiness).stream(),

@@ -17,9 +17,9 @@ import org.failoverdashboard.regions.api.postgres.SynchronousListRule;
 /**
  * The rules of managed synchronous replication, as pure functions.
  *
- * <p>Every change has four steps, and {@link SynchronousQuorum}'s invariant holds after each: record
- * the old and the new standbys together, change the primary, record the position of that change,
- * and record the new standbys alone once one of them has all earlier commits.
+ * <p>Every change has four steps, and {@link SynchronousQuorum}'s invariant holds after each:
+ * record the old and the new standbys together, change the primary, record the position of that
+ * change, and record the new standbys alone once one of them has all earlier commits.
  */
 public final class ManagedQuorumRules {
   private ManagedQuorumRules() {}

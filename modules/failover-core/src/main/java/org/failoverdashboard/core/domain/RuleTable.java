@@ -1,6 +1,5 @@
 package org.failoverdashboard.core.domain;
 
-import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import static org.failoverdashboard.core.domain.RuleTable.Rule.rule;
 
 import java.time.Duration;
@@ -20,6 +19,7 @@ import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.HookStatus;
 import org.failoverdashboard.core.api.InstanceVote;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
@@ -454,7 +454,8 @@ public final class RuleTable {
             .filter(node -> SuccessorDetector.promotedAfterPrimaryLoss(observations, node))
             .flatMap(node -> node.lastKnown().stream())
             .filter(state -> state.systemIdentifier().equals(facts.publishedSystemIdentifier()))
-            .noneMatch(state -> !state.inRecovery() && state.timeline() > facts.publishedTimeline());
+            .noneMatch(
+                state -> !state.inRecovery() && state.timeline() > facts.publishedTimeline());
   }
 
   /** Finds a manually promoted node, unless the request overrides competing timelines. */
@@ -521,9 +522,7 @@ public final class RuleTable {
   }
 
   private static NodeObservations strayPrimaryToFence(DecisionFacts facts) {
-    return facts.strayPrimaries().filter(it -> shouldFence(facts, it))
-        .findFirst()
-        .orElseThrow();
+    return facts.strayPrimaries().filter(it -> shouldFence(facts, it)).findFirst().orElseThrow();
   }
 
   private static boolean shouldFence(DecisionFacts facts, NodeObservations strayPrimary) {

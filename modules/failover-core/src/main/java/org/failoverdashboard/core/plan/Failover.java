@@ -129,7 +129,9 @@ public final class Failover {
             externalManager + " is running on the standbys and manages failover");
   }
 
-  /** Notes that the former primary may have run after the original claim, even if it is dead now. */
+  /**
+   * Notes that the former primary may have run after the original claim, even if it is dead now.
+   */
   public Failover continuing(FailoverClaim original) {
     primaryMayHaveRun |= original.electorate().mayLive();
     return this;
@@ -334,8 +336,7 @@ public final class Failover {
     }
     List<String> exemptions = topology().waited().asynchronousExemptions();
     if (!loss.isAtRisk() && exemptions.isEmpty()) {
-      listener.fenced(
-          "its synchronous standbys are detached, so no standby confirms its commits");
+      listener.fenced("its synchronous standbys are detached, so no standby confirms its commits");
       return;
     }
     String fenceCaveat =

@@ -251,11 +251,13 @@ final class FailoverResumer {
               open,
               failover ->
                   progress.equals(FailoverProgress.NONE)
-                      ? failover.continuing(claim).begin(
-                          Failover.prefetchUpstreams(
-                              claim.electorate(),
-                              supervisorContext.servers(),
-                              supervisorContext.together()))
+                      ? failover
+                          .continuing(claim)
+                          .begin(
+                              Failover.prefetchUpstreams(
+                                  claim.electorate(),
+                                  supervisorContext.servers(),
+                                  supervisorContext.together()))
                       : failover.continuing(claim).resume(progress));
       case UNPROVED -> {
         if (progress.upstreams().isEmpty()) {

@@ -1,6 +1,5 @@
 package org.failoverdashboard.core.supervise;
 
-import org.failoverdashboard.core.domain.RuleTable;
 import java.util.UUID;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
@@ -8,6 +7,7 @@ import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.PreFailoverTopology;
 import org.failoverdashboard.core.domain.DecisionFacts;
 import org.failoverdashboard.core.domain.ReadinessRules;
+import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.plan.Failover;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;

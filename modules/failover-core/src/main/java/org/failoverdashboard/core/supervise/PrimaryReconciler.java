@@ -218,8 +218,7 @@ public final class PrimaryReconciler {
   }
 
   /** Unfences the published primary, once the control database confirms that no failover runs. */
-  void liftGuardFence(DecisionSnapshot snapshot, Decision decision)
-      throws InterruptedException {
+  void liftGuardFence(DecisionSnapshot snapshot, Decision decision) throws InterruptedException {
     if (!supervisorContext.leadership().leading() || retry.isBackingOff()) {
       return;
     }

@@ -38,8 +38,7 @@ class ExplainTest {
   @Test
   void lossEstimateNamesRolesExemptFromSynchronousCommit() {
     assertThat(cluster.snapshot().ifPrimaryDied().decide().reason())
-        .contains(
-            "no acknowledged commit is lost, unless a session skipped or canceled its wait");
+        .contains("no acknowledged commit is lost, unless a session skipped or canceled its wait");
 
     Decision decision =
         cluster

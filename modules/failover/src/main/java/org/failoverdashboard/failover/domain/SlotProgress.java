@@ -49,8 +49,8 @@ public record SlotProgress(List<Sample> samples) {
   }
 
   /**
-   * Whether no consumer is ahead of the slot's standby. A consumer may have been ahead when the slot
-   * was listed, so the standby must first reach a position that was read after that.
+   * Whether no consumer is ahead of the slot's standby. A consumer may have been ahead when the
+   * slot was listed, so the standby must first reach a position that was read after that.
    *
    * @param protectedBefore whether this was already established
    */

@@ -1,5 +1,7 @@
 package org.failoverdashboard.failover.domain;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -11,13 +13,18 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.junit.jupiter.api.Test;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 class SlotProgressTest {
   private static final HostPort ADDRESS = new HostPort("alpha", 5432);
   private static final Node PRIMARY =
       new Node(
-          new NodeId(new UUID(0, 1)), "alpha", "here", ADDRESS, ADDRESS, Promotion.ALLOWED, 0, false);
+          new NodeId(new UUID(0, 1)),
+          "alpha",
+          "here",
+          ADDRESS,
+          ADDRESS,
+          Promotion.ALLOWED,
+          0,
+          false);
 
   private SlotProgress progress = SlotProgress.NONE;
   private Set<String> listed = Set.of("beta");

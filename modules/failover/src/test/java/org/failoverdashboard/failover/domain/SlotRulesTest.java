@@ -434,7 +434,9 @@ class SlotRulesTest {
 
   private void addSlot(String node, String name, boolean active, long restart, long retained) {
     slots.get(node).removeIf(it -> it.name().equals(name));
-    slots.get(node).add(new ReplicationSlot(name, active, new Lsn(restart), retained, false, false));
+    slots
+        .get(node)
+        .add(new ReplicationSlot(name, active, new Lsn(restart), retained, false, false));
   }
 
   private void setUpCascade() {

@@ -148,7 +148,8 @@ final class NodeProbe {
     ProbeStatement.Sources sources = settingSources(connection);
     long startNanos = time.nanoTime();
     boolean withExemptions = known.needsExemptions(startNanos);
-    String sql = sources.applyTo(known.sql(withExemptions, withExemptions && isSuperuser(connection)));
+    String sql =
+        sources.applyTo(known.sql(withExemptions, withExemptions && isSuperuser(connection)));
     try (PreparedStatement statement = connection.prepareStatement(sql);
         ResultSet row = statement.executeQuery()) {
       row.next();

@@ -72,10 +72,11 @@ class NodeTlsIT {
   @Test
   void sendsPasswordInClearTextOnlyToVerifiedServer() throws Exception {
     LabNode standby = monitored.standby();
-    Node node = monitored.inventory.cluster().nodes().stream()
-        .filter(it -> it.name().equals(standby.name()))
-        .findFirst()
-        .orElseThrow();
+    Node node =
+        monitored.inventory.cluster().nodes().stream()
+            .filter(it -> it.name().equals(standby.name()))
+            .findFirst()
+            .orElseThrow();
     NodeConnector connector = new NodeConnector(monitored.inventory);
     Path file = standby.server().dataDirectory().resolve("pg_hba.conf");
     String rules = Files.readString(file);

@@ -316,7 +316,9 @@ class LogicalSlotsIT {
           sqlClient(lab, lab.primary()).execute("select pg_log_standby_snapshot()");
           return Stream.of(standbys)
                   .allMatch(it -> slots(lab, it, "synced and not temporary").contains("cdc"))
-              && !lab.controlDatabase.queryTexts("select cluster_id from consumer_protection").isEmpty();
+              && !lab.controlDatabase
+                  .queryTexts("select cluster_id from consumer_protection")
+                  .isEmpty();
         });
   }
 

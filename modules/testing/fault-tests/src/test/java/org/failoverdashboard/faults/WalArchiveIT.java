@@ -142,7 +142,8 @@ class WalArchiveIT {
           "the first segment of the new timeline is archived",
           () ->
               SqlClient.on(promoted)
-                  .holds("select last_archived_wal ~ '^00000002[0-9A-F]{16}$' from pg_stat_archiver"));
+                  .holds(
+                      "select last_archived_wal ~ '^00000002[0-9A-F]{16}$' from pg_stat_archiver"));
 
       formerPrimary.clientProxy().fault(LinkFault.CUT);
       lab.setInstanceLinkFault(formerPrimary, LinkFault.CUT);
@@ -173,12 +174,11 @@ class WalArchiveIT {
       assertThatThrownBy(
               () -> lab.execute(primary, "select failover_act.require_wal_space(1e15::bigint)"))
           .hasStackTraceContaining("df -Pk");
-      assertThatThrownBy(
-              () ->
-                  lab.execute(
-                      primary,
-                      "set role failover_watch",
-                      "select failover_act.archive_wal('{}', false)"))
+      assertThatThrownBy(() ->
+              lab.execute(
+                  primary,
+                  "set role failover_watch",
+                  "select failover_act.archive_wal('{}', false)"))
           .hasStackTraceContaining("permission denied");
     }
   }
@@ -390,7 +390,12 @@ class WalArchiveIT {
             .with(settings.parameters())
             .with(
                 Map.of(
-                    "hot_standby", "off", "archive_mode", "off", "restore_command", restoreCommand())),
+                    "hot_standby",
+                    "off",
+                    "archive_mode",
+                    "off",
+                    "restore_command",
+                    restoreCommand())),
         new SystemTime());
   }
 

@@ -43,9 +43,9 @@ final class ConfigurationFence {
   private static final String UNSET_LEVEL = "unset";
 
   /**
-   * Matches client sessions other than ours and the guard's. Sessions that are still authenticating are skipped:
-   * only a superuser can terminate them (PostgreSQL's signalfuncs.c), and they load the fence
-   * before their first command.
+   * Matches client sessions other than ours and the guard's. Sessions that are still authenticating
+   * are skipped: only a superuser can terminate them (PostgreSQL's signalfuncs.c), and they load
+   * the fence before their first command.
    */
   static final String CLIENTS_CONDITION =
       """

@@ -200,7 +200,8 @@ public final class ReplicationSlotReconciler {
         saveChangedValues(servers, ServerSlotState::ownSlot, storedValues, slotNameStore);
     List<SlotTask> tasks = SlotRules.tasks(cluster, List.copyOf(servers), allSlotNames);
     // Another instance may just have deleted a node and dropped its copies.
-    if (tasks.stream().anyMatch(it -> it instanceof SlotTask.Create || it instanceof SlotTask.CreateCopy)
+    if (tasks.stream()
+            .anyMatch(it -> it instanceof SlotTask.Create || it instanceof SlotTask.CreateCopy)
         && !slotNameStore.isCurrent(cluster)) {
       return;
     }

@@ -53,9 +53,7 @@ final class EncodingsIT {
           "create database \"%1$s\" encoding '%1$s' locale '%2$s' template template0"
               .formatted(encoding, encoding.equals("UTF8") ? "C.UTF-8" : "C"));
     }
-    execute(
-        primary,
-        "create role actor login superuser password 'a'");
+    execute(primary, "create role actor login superuser password 'a'");
     application = primary.server().connect("LATIN1");
     Sql.execute(
         application,
@@ -102,7 +100,11 @@ final class EncodingsIT {
           assertThat(alterSystem.lastResult(node(lab))).isEmpty();
           assertThat(inspection.all(Kind.FAILED_QUERY)).isEmpty();
           assertThat(inspection.all(Kind.UNVERIFIED).map(Fact::more)).doesNotContain("");
-          assertThat(Sql.list(connection, ServerSettingsSql.OWNER_SETTINGS_SQL, row -> row.getString("owner")))
+          assertThat(
+                  Sql.list(
+                      connection,
+                      ServerSettingsSql.OWNER_SETTINGS_SQL,
+                      row -> row.getString("owner")))
               .anyMatch(owner -> owner.startsWith("ROLE \"caf"));
         }
       }

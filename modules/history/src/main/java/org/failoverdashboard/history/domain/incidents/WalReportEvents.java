@@ -33,7 +33,8 @@ final class WalReportEvents {
     Map<String, Long> countsByNode = new HashMap<>();
     events.stream()
         .filter(WalReportEvents::reportsLoss)
-        .forEach(it -> countsByNode.put(String.valueOf(it.payload().get("node")), transactions(it)));
+        .forEach(
+            it -> countsByNode.put(String.valueOf(it.payload().get("node")), transactions(it)));
     long total = countsByNode.values().stream().mapToLong(Long::longValue).sum();
     return total == 0 ? null : Long.valueOf(total);
   }

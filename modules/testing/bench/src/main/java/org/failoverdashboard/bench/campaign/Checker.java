@@ -176,7 +176,9 @@ final class Checker {
         .filter(alert -> alert.at() > incident.start() && deniesLoss(alert, incident))
         .filter(_ -> !restarted)
         .findFirst()
-        .map(alert -> "%s said at %s: %s".formatted(alert.kind(), Timeline.time(alert.at()), alert.summary()));
+        .map(alert ->
+            "%s said at %s: %s"
+                .formatted(alert.kind(), Timeline.time(alert.at()), alert.summary()));
   }
 
   /** The alert of another failover names other nodes. */
