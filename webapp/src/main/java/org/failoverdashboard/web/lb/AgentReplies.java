@@ -3,8 +3,10 @@ package org.failoverdashboard.web.lb;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.failoverdashboard.failover.api.HaproxyConfiguration;
 import org.failoverdashboard.monitoring.api.routing.MaxLag;
 import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
@@ -17,8 +19,14 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Decides the reply to an agent check. Without a reply, HAProxy keeps the server's state. */
-record AgentReplies(LiveClusterViews live, Function<String, Optional<ClusterPort>> ports) {
-  private static final String PATH_PREFIX = "/lb/v1";
+record AgentReplies(
+    LiveClusterViews live,
+    Function<String, Optional<ClusterPort>> ports,
+    ReplayStallDetector stalls) {
+
+  /** The lag limit applies to reads, and the token to writes, so a request has at most one. */
+  private static final Pattern REQUEST_PATTERN =
+      Pattern.compile("/lb/v1(?<path>[^?]*)(?:\\?max_lag=(?<maxLag>.*)|\\?token=(?<token>.*))?");
 
   private static final Set<NodeState> NON_WRITABLE_STATES =
       EnumSet.of(NodeState.STREAMING, NodeState.LAGGING, NodeState.DISCONNECTED, NodeState.FENCED);
@@ -30,22 +38,26 @@ record AgentReplies(LiveClusterViews live, Function<String, Optional<ClusterPort
    * Returns the reply, if this instance is certain.
    *
    * @param request the path and query of the same check over HTTP
+   * @param listener receives the path and the request's token
    */
-  Optional<String> replyTo(String request, Consumer<CheckPath> listener) {
+  Optional<String> replyTo(String request, BiConsumer<CheckPath, @Nullable String> listener) {
     String line = request.strip();
     boolean wantsReady = line.endsWith(HaproxyConfiguration.READY_SUFFIX);
-    String[] parts =
-        (wantsReady ? line.substring(0, line.lastIndexOf(' ')) : line).split("\\?max_lag=", 2);
-    Optional<MaxLag> maxLag = parts.length == 1 ? Optional.empty() : MaxLag.parse(parts[1]);
-    if (!parts[0].startsWith(PATH_PREFIX) || (parts.length > 1 && maxLag.isEmpty())) {
+    Matcher match =
+        REQUEST_PATTERN.matcher(wantsReady ? line.substring(0, line.lastIndexOf(' ')) : line);
+    if (!match.matches()) {
       return Optional.empty();
     }
-    Optional<CheckPath> path = CheckPath.parse(parts[0].substring(PATH_PREFIX.length()));
-    path.ifPresent(listener);
-    return path.flatMap(it -> decide(it, maxLag.orElse(null), wantsReady ? "ready up" : "up"));
+    Optional<MaxLag> maxLag = Optional.ofNullable(match.group("maxLag")).flatMap(MaxLag::parse);
+    if (match.group("maxLag") != null && maxLag.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<CheckPath> path = CheckPath.parse(match.group("path"));
+    path.ifPresent(it -> listener.accept(it, match.group("token")));
+    return path.flatMap(it -> decide(it, maxLag.orElse(null), wantsReady));
   }
 
-  private Optional<String> decide(CheckPath path, @Nullable MaxLag maxLag, String up) {
+  private Optional<String> decide(CheckPath path, @Nullable MaxLag maxLag, boolean wantsReady) {
     LoadBalancerCheck check = path.resolve(live).orElse(null);
     if (check == null) {
       return hasOtherPrimary(path) ? Optional.of("down") : Optional.empty();
@@ -53,10 +65,15 @@ record AgentReplies(LiveClusterViews live, Function<String, Optional<ClusterPort
     if (isDisputed(check)) {
       return Optional.empty();
     }
+    // Draining keeps the open sessions. Only "ready" can end it.
+    boolean drain =
+        wantsReady
+            && check.question() == TrafficType.REPLICA
+            && !stalls.check(check.cluster(), check.node());
     if (check.decide(maxLag).usable()) {
-      return Optional.of(up);
+      return Optional.of(wantsReady ? "ready up" : "up");
     }
-    return canReportDown(check) ? Optional.of("down") : Optional.empty();
+    return canReportDown(check) ? Optional.of(drain ? "drain" : "down") : Optional.empty();
   }
 
   /**

@@ -1,9 +1,13 @@
 package org.failoverdashboard.web.lb;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
+import org.failoverdashboard.failover.api.PollTokens;
 import org.failoverdashboard.monitoring.api.routing.RoutingDecision.TrafficType;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -37,10 +41,23 @@ record CheckPath(String cluster, String node, TrafficType question) {
   /**
    * Only polls for writes count, because a pool for reads may leave nodes out on purpose. Names of
    * clusters that never existed would use unlimited memory.
+   *
+   * @param token the one in the request, if any
    */
-  void recordIn(LoadBalancerPolls polls, Inventory inventory, String client) {
+  void recordIn(
+      LoadBalancerPolls polls,
+      Inventory inventory,
+      PollTokens tokens,
+      String client,
+      @Nullable String token) {
     if (question == TrafficType.PRIMARY && inventory.port(cluster).isPresent()) {
-      polls.record(new LoadBalancerPolls.Poll(cluster, node, client));
+      tokens
+          .of(cluster)
+          .map(expected ->
+              token != null
+                  && MessageDigest.isEqual(expected.getBytes(UTF_8), token.getBytes(UTF_8)))
+          .ifPresent(
+              valid -> polls.record(new LoadBalancerPolls.Poll(cluster, node, client, valid)));
     }
   }
 }

@@ -27,6 +27,7 @@ import org.failoverdashboard.failover.api.ClientPaths.PoolerStatus;
 import org.failoverdashboard.failover.api.ConnectionSetting;
 import org.failoverdashboard.failover.api.HaproxyConfiguration;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
+import org.failoverdashboard.failover.api.PollTokens;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterPort;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -44,6 +45,7 @@ public class ClientsResource {
   @Inject private Inventory inventory;
   @Inject private ClientPaths paths;
   @Inject private LoadBalancerPolls polls;
+  @Inject private PollTokens tokens;
   @Inject private AgentAddresses agentAddresses;
 
   @Inject
@@ -75,7 +77,7 @@ public class ClientsResource {
     return new ClusterClients(
         paths.poolers(cluster.id()),
         paths.names(cluster.id()),
-        ConnectionSetting.of(cluster, inventory.port(name), agentPort),
+        ConnectionSetting.of(cluster, inventory.port(name), agentPort, tokens),
         paths.address(cluster.id()).orElse(null),
         inventory.port(name).map(ClusterPort::port).orElse(null),
         inventory.port(name).map(ClusterPort::readPort).orElse(null),
@@ -100,7 +102,12 @@ public class ClientsResource {
               description =
                   "Adds a frontend for the dashboard on port 443. Lists the HTTPS addresses of the instances, in the format of agents. The default port is 9443.")
           @QueryParam("dashboard")
-          @Nullable String dashboard) {
+          @Nullable String dashboard,
+      @Parameter(
+              description =
+                  "Returns the file that 'failover haproxy --install' installs. It needs that command's helpers, and has no timeouts that end long jobs.")
+          @QueryParam("helpers")
+          boolean helpers) {
     List<HostPort> dashboards = dashboard == null ? List.of() : parseDashboards(dashboard);
     List<HostPort> addresses =
         agents == null ? agentAddresses.all() : parseAddresses("agents", agents, agentPort);
@@ -115,7 +122,13 @@ public class ClientsResource {
       throw new NotFoundException("There is no cluster to route to. Add one first.");
     }
     return HaproxyConfiguration.of(
-        inventory.clusters(), inventory::port, addresses, dashboards, DnsNames::among);
+        inventory.clusters(),
+        inventory::port,
+        addresses,
+        dashboards,
+        DnsNames::among,
+        tokens,
+        helpers);
   }
 
   private List<HostPort> parseDashboards(String text) {

@@ -26,8 +26,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.threads.ManagedThreads;
+import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.InstanceProgress;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
+import org.failoverdashboard.failover.api.PollTokens;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +67,9 @@ public class HaproxyAgent {
   @Inject private LiveClusterViews live;
   @Inject private InstanceProgress progress;
   @Inject private LoadBalancerPolls polls;
+  @Inject private PollTokens tokens;
   @Inject private Inventory inventory;
+  @Inject private Time time;
 
   @Inject
   @Setting.Value(Setting.AGENT_PORT)
@@ -76,11 +80,13 @@ public class HaproxyAgent {
   private String host;
 
   private final Semaphore connectionPermits = new Semaphore(MAX_CONNECTIONS);
+  private AgentReplies replies;
   private volatile boolean stopped;
   private volatile @Nullable ServerSocket serverSocket;
 
   @PostConstruct
   void start() {
+    replies = new AgentReplies(live, inventory::port, new ReplayStallDetector(time));
     if (port != 0) {
       threads.newThread(this::run).start();
     }
@@ -161,12 +167,11 @@ public class HaproxyAgent {
   private void serveClient(Socket client) {
     try (client) {
       client.setSoTimeout(READ_TIMEOUT_MS);
+      String address = client.getInetAddress().getHostAddress();
       Optional<String> response =
-          new AgentReplies(live, inventory::port)
-              .replyTo(
-                  readRequest(client),
-                  check ->
-                      check.recordIn(polls, inventory, client.getInetAddress().getHostAddress()));
+          replies.replyTo(
+              readRequest(client),
+              (check, token) -> check.recordIn(polls, inventory, tokens, address, token));
       if (response.isPresent()) {
         client.getOutputStream().write((response.get() + "\n").getBytes(StandardCharsets.US_ASCII));
       }

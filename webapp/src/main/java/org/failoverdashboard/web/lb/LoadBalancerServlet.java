@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.common.errors.InvalidInputException.Violation;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
+import org.failoverdashboard.failover.api.PollTokens;
 import org.failoverdashboard.monitoring.api.routing.MaxLag;
 import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
@@ -48,6 +49,7 @@ public class LoadBalancerServlet extends HttpServlet {
   @Inject private transient LiveClusterViews live;
   @Inject private transient ProblemWriter problems;
   @Inject private transient LoadBalancerPolls polls;
+  @Inject private transient PollTokens tokens;
   @Inject private transient Inventory inventory;
 
   @Override
@@ -65,7 +67,8 @@ public class LoadBalancerServlet extends HttpServlet {
       return;
     }
     Optional<CheckPath> path = CheckPath.parse(request.getPathInfo());
-    path.ifPresent(it -> it.recordIn(polls, inventory, request.getRemoteAddr()));
+    String token = request.getParameter("token");
+    path.ifPresent(it -> it.recordIn(polls, inventory, tokens, request.getRemoteAddr(), token));
     Optional<LoadBalancerCheck> check = path.flatMap(it -> it.resolve(live));
     if (check.isEmpty()) {
       problems.write(NOT_FOUND, request, response);

@@ -5,8 +5,12 @@ import static org.failoverdashboard.web.Clusters.ordersCluster;
 import static org.failoverdashboard.web.Clusters.primary;
 import static org.failoverdashboard.web.Clusters.standby;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
+import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.monitoring.api.views.NodeState;
@@ -21,6 +25,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class HaproxyAgentTest {
   private static final String NODE_PATH_PREFIX = "/lb/v1/clusters/orders/nodes/orders-";
+
+  private final ManualTime time = new ManualTime();
+  private final ReplayStallDetector stalls = new ReplayStallDetector(time);
+  private final List<String> tokens = new ArrayList<>();
 
   @Test
   void agentReportsOnlyPrimaryAsUpForWrites() {
@@ -157,13 +165,96 @@ class HaproxyAgentTest {
   }
 
   @Test
+  void agentRepliesWhateverTheToken() {
+    ClusterView cluster = ordersCluster(3, primary());
+
+    assertThat(queryAgent(cluster, "1/primary?token=abc ready")).contains("ready up");
+    assertThat(queryAgent(cluster, "1/primary ready")).contains("ready up");
+    assertThat(tokens).containsExactly("abc", null);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LAGGING", "DISCONNECTED", "MAINTENANCE"})
+  void standbyIsDrainedAndThenDownOnceItsReplayHasStopped(NodeState state) {
+    ClusterView cluster = ordersCluster(3, primary(), behind(state, 500));
+
+    assertThat(readReplies(24, _ -> cluster)).containsOnly("drain");
+    assertThat(readReplies(2, _ -> cluster)).endsWith("down");
+    assertThat(readReplies(1, _ -> ordersCluster(3, primary(), standby(2, NodeState.STREAMING))))
+        .containsExactly("ready up");
+  }
+
+  @Test
+  void standbyKeepsItsSessionsWhileItReplays() {
+    assertThat(
+            readReplies(
+                120, second -> ordersCluster(3, primary(), behind(NodeState.LAGGING, second / 20))))
+        .containsOnly("drain");
+  }
+
+  @Test
+  void standbyKeepsItsSessionsBehindAnIdlePrimary() {
+    ClusterView idle = ordersCluster(3, primary(), standby(2, NodeState.DISCONNECTED));
+    ClusterView written = ordersCluster(3, primary(), behind(NodeState.DISCONNECTED, 1_000));
+
+    assertThat(readReplies(120, second -> second < 100 ? idle : written)).containsOnly("drain");
+  }
+
+  @Test
+  void timeWithoutAWritablePrimaryDoesNotCount() {
+    NodeView standby = behind(NodeState.DISCONNECTED, 500);
+    NodeView lost = Clusters.node(1, "primary", NodeState.DOWN, 1_000, null, null);
+
+    assertThat(readReplies(120, second -> ordersCluster(3, second < 100 ? lost : primary(), standby)))
+        .containsOnly("drain");
+  }
+
+  @Test
+  void standbyWithinTheRequestedLagKeepsItsSessions() {
+    ClusterView cluster = ordersCluster(3, primary(), behind(NodeState.LAGGING, 500));
+    readReplies(30, _ -> cluster);
+
+    assertThat(queryAgent(cluster, "2/replica?max_lag=2h ready")).contains("ready up");
+  }
+
+  @Test
+  void promotedStandbyKeepsItsReadersUntilItIsReplaced() {
+    ClusterView promoted = ordersCluster(3, promotedNode(NodeState.PRIMARY));
+    ClusterView replaced = ordersCluster(4, primary(), promotedNode(NodeState.FENCED));
+
+    assertThat(readReplies(60, _ -> promoted)).containsOnly("drain");
+    assertThat(readReplies(26, _ -> replaced)).endsWith("down");
+  }
+
+  /** Only "ready" could end the draining. */
+  @Test
+  void standbyIsNotDrainedUnlessReadyIsRequested() {
+    assertThat(queryAgent(ordersCluster(3, primary(), behind(NodeState.LAGGING, 500)), "2/replica"))
+        .contains("down");
+  }
+
+  private static NodeView behind(NodeState state, long replayed) {
+    return Clusters.node(2, "standby", state, replayed, 100L, Duration.ofHours(1));
+  }
+
+  /** Checks the second node for reads once a second. */
+  private List<String> readReplies(int seconds, IntFunction<ClusterView> viewAt) {
+    List<String> replies = new ArrayList<>();
+    for (int second = 0; second < seconds; second++) {
+      time.pass(Duration.ofSeconds(1));
+      replies.add(queryAgent(viewAt.apply(second), "2/replica ready").orElse(""));
+    }
+    return replies;
+  }
+
+  @Test
   void unknownNodeIsDownOnlyWhileAKnownNodeAcceptsWrites() {
     assertThat(queryAgent(ordersCluster(3, primary()), "9/primary")).contains("down");
     assertThat(queryAgent(ordersCluster(3, standby(1, NodeState.STREAMING)), "9/primary"))
         .isEmpty();
   }
 
-  private static Optional<String> queryAgent(ClusterView cluster, String request) {
+  private Optional<String> queryAgent(ClusterView cluster, String request) {
     LiveClusterViews live =
         new LiveClusterViews() {
           @Override
@@ -176,7 +267,7 @@ class HaproxyAgentTest {
             return clusters().stream().filter(view -> view.name().equals(name)).findFirst();
           }
         };
-    return new AgentReplies(live, _ -> Optional.empty())
-        .replyTo(request.isEmpty() ? "" : NODE_PATH_PREFIX + request, _ -> {});
+    return new AgentReplies(live, _ -> Optional.empty(), stalls)
+        .replyTo(request.isEmpty() ? "" : NODE_PATH_PREFIX + request, (_, token) -> tokens.add(token));
   }
 }

@@ -27,6 +27,7 @@ import org.failoverdashboard.lab.DashboardClient;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabPgBouncer;
+import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.AfterEach;
@@ -73,11 +74,7 @@ final class HaproxyIT {
       haproxy.load(configuration);
       assertOnlyPrimaryIsReached(cluster);
     }
-    system.awaitCondition(
-        "reads reach the standby",
-        () ->
-            reached(catalog, ports.get(catalog) + 1)
-                .equals(serverPort(RunningSystem.standbyOf(catalog))));
+    awaitReadsOn(RunningSystem.standbyOf(catalog));
     assertThat(put("{\"haproxy_port\": %d}".formatted(ports.get(catalog) + 1)).body().toString())
         .contains("would be used twice, by catalog and orders");
   }
@@ -97,8 +94,36 @@ final class HaproxyIT {
   }
 
   @Test
+  void readerSurvivesALagButLeavesAStandbyThatHasStoppedReplaying() throws SQLException {
+    SqlClient standby = SqlClient.on(RunningSystem.standbyOf(catalog));
+    try (Connection reader = connectToStandby()) {
+      standby.execute("select pg_wal_replay_pause()");
+      SqlClient.on(primary(catalog)).execute("select lo_unlink(lo_create(0))");
+
+      awaitReadsOn(primary(catalog));
+      assertThat(reader.isValid(2)).as("the session above the lag limit").isTrue();
+      Eventually.holds("the session is closed", Duration.ofSeconds(30), () -> !reader.isValid(2));
+    } finally {
+      standby.execute("select pg_wal_replay_resume()");
+    }
+    awaitReadsOn(RunningSystem.standbyOf(catalog));
+  }
+
+  private Connection connectToStandby() throws SQLException {
+    awaitReadsOn(RunningSystem.standbyOf(catalog));
+    return connect(catalog, haproxy.port(ports.get(catalog) + 1));
+  }
+
+  private void awaitReadsOn(LabNode node) {
+    system.awaitCondition(
+        "reads reach " + node.name(),
+        () -> reached(catalog, ports.get(catalog) + 1).equals(serverPort(node)));
+  }
+
+  @Test
   void dashboardOutageKeepsRoutesButConfirmsNoNewOnes() throws Exception {
     try (Connection session = connect(orders, haproxy.port(ports.get(orders)));
+        Connection reader = connectToStandby();
         TestHaproxy restarted = new TestHaproxy(system.directory("haproxy-2"))) {
       system.dashboard().program().liberty().kill();
       try {
@@ -113,6 +138,7 @@ final class HaproxyIT {
       }
       system.dashboard().awaitHealthy();
       assertThat(session.isValid(2)).isTrue();
+      assertThat(reader.isValid(2)).isTrue();
       system.awaitCondition(
           "a route",
           () ->

@@ -1,6 +1,8 @@
 package org.failoverdashboard.web.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -8,6 +10,8 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +22,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.time.SystemTime;
@@ -53,8 +61,11 @@ final class HaproxyRestartIT {
   @TempDir private Path directory;
   private final SystemTime time = new SystemTime();
   private final List<ServerSocket> listeners = new ArrayList<>();
+  private final CompletableFuture<Void> testEnded = new CompletableFuture<>();
 
   private volatile String primaryName = "billing-2";
+  private volatile String readReply = "down";
+  private boolean helpers;
   private TestHaproxy haproxy;
 
   @BeforeEach
@@ -64,6 +75,7 @@ final class HaproxyRestartIT {
 
   @AfterEach
   void stop() throws IOException {
+    testEnded.complete(null);
     for (ServerSocket listener : listeners) {
       listener.close();
     }
@@ -137,7 +149,123 @@ final class HaproxyRestartIT {
   }
 
   @Test
+  void withHelpersSessionsFromBeforeAReloadEndOnlyWhenTheirServerIsDown() throws Exception {
+    readReply = "ready up";
+    ServerSocket agent = listen(PortAllocator.shared().next(), this::agentReply);
+    String configuration = startWithHelpers(agent);
+    assertThat(configuration).doesNotContain("hard-stop-after");
+    try (Socket writer = openSession(5432, "billing-2");
+        Socket reader = openSession(5433, "billing-1")) {
+      agent.close();
+      haproxy.reloadGracefully(configuration);
+      assertStaysOpen(writer);
+
+      readReply = "drain";
+      listen(agent.getLocalPort(), this::agentReply);
+      assertStaysOpen(writer);
+      assertStaysOpen(reader);
+
+      primaryName = "billing-3";
+      assertCloses(writer);
+      assertStaysOpen(reader);
+
+      readReply = "down";
+      assertCloses(reader);
+    }
+    haproxy.awaitEndOfOldProcesses();
+  }
+
+  @Test
+  void withHelpersASessionEndsIfItsPrimaryIsReplacedDuringAReload() throws Exception {
+    ServerSocket agent = listen(PortAllocator.shared().next(), this::agentReply);
+    String configuration = startWithHelpers(agent);
+    try (Socket writer = openSession(5432, "billing-2")) {
+      agent.close();
+      primaryName = "billing-3";
+      haproxy.reloadGracefully(configuration);
+      listen(agent.getLocalPort(), this::agentReply);
+
+      assertCloses(writer);
+    }
+  }
+
+  /** The server reads nothing, as during a COPY that waits for a lock. */
+  @Test
+  void withHelpersABlockedWriteWaitsUntilItsPrimaryIsReplaced() throws Exception {
+    assumeTrue(System.getProperty("user.name").equals("root"), "ss --kill needs root");
+    startWithHelpers(listen(PortAllocator.shared().next(), this::agentReply));
+    Process resets =
+        shell("exec bash %s/reset-clients.sh %s/haproxy.cfg".formatted(TestHaproxy.HELPERS, directory))
+            .start();
+    try (Socket writer = openSession(5432, "billing-2")) {
+      FutureTask<Void> copy =
+          new FutureTask<>(() -> {
+            writer.getOutputStream().write(new byte[64 << 20]);
+            return null;
+          });
+      Thread.startVirtualThread(copy);
+      assertThatThrownBy(() -> copy.get(12, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+
+      primaryName = "billing-3";
+
+      assertThatThrownBy(() -> copy.get(10, TimeUnit.SECONDS))
+          .hasCauseInstanceOf(SocketException.class);
+    } finally {
+      resets.destroy();
+    }
+  }
+
+  /** Each server sends its name, and then reads at most one byte. */
+  private String startWithHelpers(ServerSocket agent) throws IOException {
+    List<HostPort> servers = new ArrayList<>();
+    for (String name : SERVERS) {
+      ServerSocket server =
+          listen(
+              PortAllocator.shared().next(),
+              connection -> {
+                connection.getOutputStream().write(name.getBytes(StandardCharsets.US_ASCII));
+                if (connection.getInputStream().read() != -1) {
+                  testEnded.join();
+                }
+                return "";
+              });
+      servers.add(new HostPort("127.0.0.1", server.getLocalPort()));
+    }
+    helpers = true;
+    String configuration =
+        generate(servers, List.of(new HostPort("127.0.0.1", agent.getLocalPort())));
+    haproxy.load(configuration);
+    return configuration;
+  }
+
+  private Socket openSession(int port, String server) throws IOException {
+    return Eventually.value(
+        "a session on " + server,
+        TIMEOUT,
+        () -> {
+          Socket socket = new Socket(InetAddress.getLoopbackAddress(), haproxy.port(port));
+          byte[] name = socket.getInputStream().readNBytes(server.length());
+          if (server.equals(new String(name, StandardCharsets.US_ASCII))) {
+            return Optional.of(socket);
+          }
+          socket.close();
+          return Optional.empty();
+        });
+  }
+
+  private static void assertStaysOpen(Socket session) throws IOException {
+    session.setSoTimeout(2_500);
+    assertThatThrownBy(session.getInputStream()::read).isInstanceOf(SocketTimeoutException.class);
+  }
+
+  private static void assertCloses(Socket session) throws IOException {
+    session.setSoTimeout(10_000);
+    assertThat(session.getInputStream().read()).isEqualTo(-1);
+  }
+
+  @Test
   void manualShowsTheGeneratedSection() throws IOException {
+    helpers = true;
     assertThat(
             generate(
                 List.of(new HostPort("10.1.0.4", 5432), new HostPort("10.2.0.4", 5432)),
@@ -151,24 +279,36 @@ final class HaproxyRestartIT {
     Thread.ofVirtual()
         .start(() -> {
           while (!socket.isClosed()) {
-            try (Socket connection = socket.accept()) {
-              connection
-                  .getOutputStream()
-                  .write(answer.respond(connection).getBytes(StandardCharsets.US_ASCII));
-            } catch (IOException disconnected) {
-              // Whoever asked has left, or the test is over.
+            try {
+              Socket connection = socket.accept();
+              Thread.startVirtualThread(() -> serve(connection, answer));
+            } catch (IOException closed) {
+              // The test has closed the listener.
             }
           }
         });
     return socket;
   }
 
+  private static void serve(Socket connection, Answer answer) {
+    try (connection) {
+      connection
+          .getOutputStream()
+          .write(answer.respond(connection).getBytes(StandardCharsets.US_ASCII));
+    } catch (IOException disconnected) {
+      // The client has left, or the test is over.
+    }
+  }
+
   private String agentReply(Socket connection) throws IOException {
     BufferedReader reader =
         new BufferedReader(
             new InputStreamReader(connection.getInputStream(), StandardCharsets.US_ASCII));
-    String path = "/lb/v1/clusters/billing/nodes/" + primaryName + "/primary ready";
-    return path.equals(reader.readLine()) ? "ready up\n" : "down\n";
+    String request = String.valueOf(reader.readLine()).replace("/lb/v1/clusters/billing/nodes/", "");
+    if (request.equals("billing-1/replica ready")) {
+      return readReply + "\n";
+    }
+    return request.equals(primaryName + "/primary?token=TOKEN ready") ? "ready up\n" : "down\n";
   }
 
   /** Who answers a good many clients; empty while nobody does. */
@@ -230,7 +370,7 @@ final class HaproxyRestartIT {
         IntStream.of(agentPorts).mapToObj(port -> new HostPort("127.0.0.1", port)).toList());
   }
 
-  private static String generate(List<HostPort> servers, List<HostPort> agents) {
+  private String generate(List<HostPort> servers, List<HostPort> agents) {
     List<Node> nodes =
         IntStream.range(0, servers.size())
             .mapToObj(i ->
@@ -245,7 +385,9 @@ final class HaproxyRestartIT {
         _ -> Optional.of(new ClusterPort(5432, 5433, false, null)),
         agents,
         List.of(),
-        names -> names);
+        names -> names,
+        _ -> Optional.of("TOKEN"),
+        helpers);
   }
 
   private String withLocalPaths(String text) {

@@ -3,6 +3,10 @@ package org.failoverdashboard.web.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +17,7 @@ import org.failoverdashboard.lab.DashboardClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Lets a real HAProxy poll an address at which no instance listens any more. */
+/** Tests which polls count as a load balancer, and what happens when they stop. */
 @Tag("routing")
 @Tag("fault")
 final class LostLoadBalancerIT {
@@ -53,16 +57,55 @@ final class LostLoadBalancerIT {
     }
   }
 
+  @Test
+  void pollsWithoutTheTokenAreAnsweredAndReportedButDoNotCount() throws Exception {
+    system.dashboard().awaitHealthy();
+    system.dismissDependents();
+    String standby = RunningSystem.standbyOf(system.orders()).name();
+    URI check = server.uri().resolve("/lb/v1/clusters/orders/nodes/" + standby + "/primary");
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      system.awaitCondition(
+          "a finding",
+          () -> {
+            for (String query : List.of("", "?token=guessed")) {
+              HttpRequest poll = HttpRequest.newBuilder(URI.create(check + query)).build();
+              assertThat(http.send(poll, BodyHandlers.ofString()).body())
+                  .contains("is not the primary");
+            }
+            return !routingChecks().isEmpty();
+          });
+    }
+
+    assertThat(routingChecks()).containsOnly("load-balancer-ignored");
+    assertThat(dryRun("").toString()).contains("from 127.0.0.1 have no valid token");
+    assertThat(overrides("")).isEmpty();
+    assertThat(TestDependents.list(client, "orders"))
+        .noneMatch(it -> it.path("kind").asText().equals("LOAD_BALANCER"));
+    system.awaitCondition("the finding ends", () -> routingChecks().isEmpty());
+  }
+
+  private List<String> routingChecks() {
+    return client
+        .get("/api/v1/clusters/orders/readiness")
+        .path("findings")
+        .findValuesAsText("check")
+        .stream()
+        .filter(it -> it.matches("load-balancer-i.*|primary-unrouted"))
+        .toList();
+  }
+
   /** Returns the overrides that a switchover needs besides the given ones. */
   private List<String> overrides(String given) {
+    return dryRun(given).path("obstacles").findValuesAsText("lift");
+  }
+
+  private JsonNode dryRun(String overrides) {
     return client
         .send(
             "POST",
             "/api/v1/clusters/orders/switchover",
-            "{\"reason\": \"test\", \"dry_run\": true, \"override\": [" + given + "]}")
-        .body()
-        .path("obstacles")
-        .findValuesAsText("lift");
+            "{\"reason\": \"test\", \"dry_run\": true, \"override\": [" + overrides + "]}")
+        .body();
   }
 
   private Optional<JsonNode> alert() {

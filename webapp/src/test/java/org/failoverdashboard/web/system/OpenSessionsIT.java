@@ -124,7 +124,12 @@ final class OpenSessionsIT {
   }
 
   private void haproxyFollowsTheAgentsName() throws IOException {
-    String configuration = cli("haproxy --dashboard local.db.test");
+    String configuration =
+        TestHaproxy.withLocalScript(
+            shell(
+                "curl -fsS --noproxy '*' -u admin:%s 'http://127.0.0.1:9080/api/v1/haproxy?dashboard=local.db.test&helpers=true'"
+                    .formatted(hosts.adminPassword())),
+            directory);
     assertThat(configuration).contains("# local.db.test is resolved only at a start or reload");
     Path file = Files.writeString(directory.resolve("haproxy.cfg"), configuration);
     assertThat(shell("/usr/sbin/haproxy -c -f " + file)).doesNotContain("WARNING");
@@ -198,11 +203,9 @@ final class OpenSessionsIT {
         start(
             "Healthy, bulk load",
             command + setting("libpq").replaceAll("&tcp_user_timeout=\\d+", "") + "'");
+    ClientProcess proxied = start("Healthy, HAProxy", command + setting(PLAIN_URI) + "'");
     for (ClientProcess client :
-        List.of(
-            start("Healthy, libpq", command + setting("libpq") + "'"),
-            start("Healthy, HAProxy", command + setting(PLAIN_URI) + "'"),
-            bulk)) {
+        List.of(start("Healthy, libpq", command + setting("libpq") + "'"), proxied, bulk)) {
       Eventually.holds(
           client.name(),
           Duration.ofMinutes(2),
@@ -214,6 +217,7 @@ final class OpenSessionsIT {
           .contains("long_statement survived", "listen survived", "slow_reader survived");
     }
     softly.assertThat(bulk.output()).contains("blocked_copy survived");
+    softly.assertThat(proxied.output()).contains("blocked_copy survived");
   }
 
   private int writersRecover(List<ClientProcess> writers) throws IOException {

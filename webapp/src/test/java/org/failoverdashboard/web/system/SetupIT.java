@@ -185,7 +185,11 @@ final class SetupIT {
     assertThat(runCli(0, command)).contains("reload or start it").doesNotContain("Replace");
     assertThat(runCli(0, command)).doesNotContain("reload or start it");
 
-    assertThat(hosts.asRoot(4, "cat " + file).strip()).isEqualTo(runCli(0, "haproxy").strip());
+    assertThat(hosts.asRoot(4, "cat " + file))
+        .contains("listen billing", "lua-load failover.lua")
+        .doesNotContain("tcp-ut", "hard-stop-after");
+    assertThat(hosts.asRoot(4, "ls /etc/haproxy /etc/systemd/system"))
+        .contains("failover.lua", "failover-reset-clients.sh", "failover-reset-clients.service");
     assertThat(hosts.asRoot(4, "cat " + file + ".before-failover-*")).isEqualTo("listen shop\n");
     hosts.asRoot(4, "rm -r /run/systemd /usr/local/bin/systemctl");
   }

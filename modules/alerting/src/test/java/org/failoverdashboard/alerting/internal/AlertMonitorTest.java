@@ -73,7 +73,7 @@ class AlertMonitorTest {
             stub(SwitchoverScheduler.class, List::of),
             stub(RegionMoveService.class, Set::of),
             () -> true,
-            new LoadBalancerPolls(time),
+            new LoadBalancerPolls(_ -> ClusterDependents.NONE, time),
             () -> new EventBacklog.Status(true, 0, 0, 0, 0),
             unusedAlertStore(time),
             stub(ChannelService.class, List::of),

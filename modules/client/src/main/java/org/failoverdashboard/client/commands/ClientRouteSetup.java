@@ -104,7 +104,7 @@ final class ClientRouteSetup {
       session.printMessage(
           "\nThis is the complete haproxy.cfg, as 'failover haproxy' prints it:\n\n"
               + session.api().get("/haproxy", "text/plain")
-              + "\nInstall it, for example with 'failover haproxy --install HOSTS', and connect the applications of %s to its port %s.\n"
+              + "\nInstall it with 'failover haproxy --install HOSTS', which adds helpers that spare long sessions, and connect the applications of %s to its port %s.\n"
                   .formatted(cluster, status(session, cluster).path("haproxy_port").asText())
               + "If HAProxy reaches Failover Dashboard at other addresses, as with containers, use 'failover haproxy --agents'.\n");
     } catch (ApiException refusal) {

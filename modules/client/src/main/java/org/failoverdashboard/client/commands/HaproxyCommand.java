@@ -41,7 +41,7 @@ final class HaproxyCommand extends ClientCommand {
       paramLabel = "[USER@]HOST",
       split = ",",
       description =
-          "Replace /etc/haproxy/haproxy.cfg on these hosts and reload HAProxy, using your SSH access and sudo.")
+          "Replace /etc/haproxy/haproxy.cfg on these hosts, install its helpers and reload HAProxy, using your SSH access and sudo.")
   List<String> hosts = new ArrayList<>();
 
   @Option(
@@ -57,6 +57,9 @@ final class HaproxyCommand extends ClientCommand {
     StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
     addParameter(query, "agents", agents);
     addParameter(query, "dashboard", dashboards);
+    if (!hosts.isEmpty()) {
+      query.add("helpers=true");
+    }
     String configuration = session.api().get("/haproxy" + query, "text/plain");
     JsonNode result = JsonTrees.object().put("configuration", configuration);
     session.printResult(
@@ -73,8 +76,7 @@ final class HaproxyCommand extends ClientCommand {
     if (steps.isEmpty() || confirmation.dryRun) {
       return "\nNothing was changed.";
     }
-    confirmation.require(
-        session, "Apply this plan? A reload ends the older sessions after five minutes.");
+    confirmation.require(session, "Apply this plan?");
     steps.forEach(step -> step.apply(session));
     return "HAProxy runs with the new file on " + String.join(", ", hosts) + ".";
   }

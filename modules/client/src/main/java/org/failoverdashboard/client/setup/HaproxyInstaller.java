@@ -6,7 +6,8 @@ import org.failoverdashboard.client.ClientException;
 import org.failoverdashboard.client.Terminal;
 
 /**
- * Plans the installation of the generated haproxy.cfg. Every host validates it before any changes.
+ * Plans the installation of the generated haproxy.cfg and its helpers. Every host validates them
+ * before any changes.
  */
 public final class HaproxyInstaller {
   private HaproxyInstaller() {}
@@ -14,7 +15,11 @@ public final class HaproxyInstaller {
   public static List<PlanStep> plan(
       List<String> hosts, List<String> sshOptions, Terminal terminal, String configuration) {
     String script =
-        new ShellScript().set("CONFIGURATION", configuration.stripTrailing()).render("haproxy.sh");
+        new ShellScript()
+            .set("CONFIGURATION", configuration.stripTrailing())
+            .set("LUA_SCRIPT", ShellScript.resource("failover.lua"))
+            .set("RESET_SCRIPT", ShellScript.resource("reset-clients.sh"))
+            .render("haproxy.sh");
     List<PlanStep> steps = new ArrayList<>();
     for (String argument : hosts) {
       ServerAddress address = ServerAddress.parse(argument, 0);

@@ -111,7 +111,7 @@ public final class ReleasePlanner {
         In the section '%s' of haproxy.cfg, replace the default-server line and all server lines with this one, and reload HAProxy.
         Otherwise, its next reload refuses or misroutes clients. Keep that section yourself: 'failover haproxy' no longer prints it.
 
-          server %s %s check tcp-ut 7s\
+          server %s %s check\
         """
             .formatted(cluster.name(), cluster.primary().name(), cluster.primary().address()));
   }

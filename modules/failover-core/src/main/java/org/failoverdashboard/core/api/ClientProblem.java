@@ -19,6 +19,7 @@ public record ClientProblem(Cause cause, String subject, String detail) {
     DNS_PORTS,
     LOAD_BALANCER_INCOMPLETE,
     LOAD_BALANCER_OUTDATED,
+    LOAD_BALANCER_IGNORED,
     PRIMARY_UNROUTED,
     ADDRESS_MISROUTED,
     ADDRESS_UNVERIFIED

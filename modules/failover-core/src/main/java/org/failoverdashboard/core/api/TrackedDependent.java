@@ -40,6 +40,7 @@ public record TrackedDependent(
    * @param connectedAt the start of its newest session, or its last poll
    * @param probation how long it must stay before its absence matters
    * @param timeout how long it may be absent
+   * @param hasToken whether it is a load balancer that sends the cluster's token
    */
   public record Sighting(
       Dependent dependent,
@@ -48,7 +49,21 @@ public record TrackedDependent(
       Instant at,
       Instant connectedAt,
       Duration probation,
-      Duration timeout) {}
+      Duration timeout,
+      boolean hasToken) {
+
+    /** Creates the sighting of a dependent that sends no token. */
+    public Sighting(
+        Dependent dependent,
+        String node,
+        long term,
+        Instant at,
+        Instant connectedAt,
+        Duration probation,
+        Duration timeout) {
+      this(dependent, node, term, at, connectedAt, probation, timeout, false);
+    }
+  }
 
   public Dependent dependent() {
     return last.dependent();

@@ -27,7 +27,7 @@ public final class DependentRules {
   /** Covers a weekly job. */
   public static final Duration RETENTION = Duration.ofDays(8);
 
-  /** Polls need no authentication, so one kind must not displace another. */
+  /** One kind must not displace another. */
   static final int MAX_PER_KIND = 200;
 
   /**

@@ -1,6 +1,8 @@
 package org.failoverdashboard.core.readiness;
 
 import java.util.List;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.core.api.ClientProblem.Cause;
 import org.failoverdashboard.core.api.Finding.Severity;
 
@@ -103,6 +105,13 @@ final class ClientChecks {
               "Clients of {name} may use the wrong port after a failover: {value}.",
               "Use the same port on all nodes."),
           new ReadinessCheck(
+              "load-balancer-ignored",
+              Severity.WORTH_KNOWING,
+              "a client polls for writes regularly without the cluster's token",
+              ClientChecks::findIgnoredLoadBalancers,
+              "Polls from {value} have no valid token, so it is not checked whether clients there can reach {node} after its promotion.",
+              "If that is a load balancer, add the token to its checks for writes. The command 'failover haproxy' prints the current configuration."),
+          new ReadinessCheck(
               "load-balancer-incomplete",
               Severity.WORTH_KNOWING,
               "a load balancer polls some nodes for writes, but not a promotable one",
@@ -116,6 +125,18 @@ final class ClientChecks {
               "Add a server line for {node} and reload the load balancer. The command 'failover haproxy' prints the current configuration."));
 
   private ClientChecks() {}
+
+  /** Each standby gets a finding, so that the plan of a switchover to it shows the finding. */
+  private static Stream<ReadinessCheck.Hit> findIgnoredLoadBalancers(ReadinessContext context) {
+    return HbaRules.summarize(
+            context.equipment().clientProblems().stream()
+                .filter(problem -> problem.cause() == Cause.LOAD_BALANCER_IGNORED)
+                .map(ClientProblem::subject))
+        .flatMap(clients ->
+            context
+                .promotionAllowedStandbys()
+                .map(standby -> ReadinessCheck.Hit.onServer(standby, "", clients)));
+  }
 
   private static ReadinessCheck createCheck(
       String id,

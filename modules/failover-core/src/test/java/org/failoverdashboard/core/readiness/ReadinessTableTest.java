@@ -114,6 +114,10 @@ class ReadinessTableTest {
         new Case(
             it -> it.clientProblem(Cause.LOAD_BALANCER_INCOMPLETE), "load-balancer-incomplete"),
         new Case(it -> it.clientProblem(Cause.LOAD_BALANCER_OUTDATED), "load-balancer-outdated"),
+        new Case(
+            it -> it.clientProblem(Cause.LOAD_BALANCER_IGNORED),
+            "load-balancer-ignored beta",
+            "load-balancer-ignored gamma"),
         new Case(it -> it.clientProblem(Cause.PRIMARY_UNROUTED), "primary-unrouted"),
         new Case(it -> it.clientProblem(Cause.ADDRESS_MISROUTED), "client-address-misrouted"),
         new Case(it -> it.clientProblem(Cause.ADDRESS_UNVERIFIED), "client-address-unverified"),

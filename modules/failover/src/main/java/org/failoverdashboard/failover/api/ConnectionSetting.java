@@ -34,7 +34,7 @@ public record ConnectionSetting(String client, String text, String note) {
 
   /** Returns the settings for each supported client; none for a cluster without nodes. */
   public static List<ConnectionSetting> of(
-      Cluster cluster, Optional<ClusterPort> port, int agentPort) {
+      Cluster cluster, Optional<ClusterPort> port, int agentPort, PollTokens tokens) {
     if (cluster.nodes().isEmpty()) {
       return List.of();
     }
@@ -54,7 +54,7 @@ public record ConnectionSetting(String client, String text, String note) {
                     + fencingNote
                     + " tcp_user_timeout"
                     + BULK_NOTE
-                    + " Remove it for bulk loads."),
+                    + " Remove it for bulk loads, or run them through HAProxy without it."),
             new ConnectionSetting(
                 "JDBC",
                 jdbcUrl(hostList),
@@ -86,25 +86,26 @@ public record ConnectionSetting(String client, String text, String note) {
                 + BULK_NOTE);
     return Stream.of(
             drivers,
-            port.stream().flatMap(it -> proxies(cluster, it, agentPort)),
+            port.stream().flatMap(it -> proxies(cluster, it, agentPort, tokens)),
             Stream.of(singleAddress))
         .flatMap(settings -> settings)
         .toList();
   }
 
   private static Stream<ConnectionSetting> proxies(
-      Cluster cluster, ClusterPort port, int agentPort) {
+      Cluster cluster, ClusterPort port, int agentPort, PollTokens tokens) {
     return Stream.of(
         new ConnectionSetting(
             "HAProxy",
             agentPort == 0
                 ? "# HAProxy needs the agent. Set FAILOVER_AGENT_PORT.\n"
                 : HaproxyConfiguration.standaloneSection(
-                    cluster, port, new HostPort("DASHBOARD_HOST", agentPort)),
+                    cluster, port, new HostPort("DASHBOARD_HOST", agentPort), tokens),
             "One section, for a file that you maintain yourself. DASHBOARD_HOST is the address at which HAProxy reaches Failover Dashboard."
                 + " Add 'hard-stop-after 5m' to the global section, because sessions from before a reload no longer follow the agent."
                 + " tcp-ut"
-                + BULK_NOTE),
+                + BULK_NOTE
+                + " 'failover haproxy --install' needs neither setting."),
         new ConnectionSetting(
             "PgBouncer",
             """

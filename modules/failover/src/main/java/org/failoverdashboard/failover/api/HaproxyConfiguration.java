@@ -43,8 +43,22 @@ public final class HaproxyConfiguration {
         group haproxy
         max-spread-checks 100ms
         log stdout format short daemon info warning
+      """;
+
+  private static final String HARD_STOP =
+      """
         # Sessions from before a reload no longer follow the agent, so they must end.
+        # 'failover haproxy --install' needs neither this line nor tcp-ut, which both can end a long job.
         hard-stop-after 5m
+      """;
+
+  /** The socket shows the addresses of the servers only from the level {@code operator}. */
+  private static final String HELPERS =
+      """
+        # After a reload, the script lets the old process follow the server states of the new one.
+        stats socket /var/lib/haproxy/failover.sock user haproxy mode 600 level operator
+        default-path config
+        lua-load failover.lua
       """;
 
   /** An outage of DNS must not remove servers. HAProxy accepts no duration of 25 days or more. */
@@ -59,10 +73,15 @@ public final class HaproxyConfiguration {
 
   private final HostPort agent;
   private final Set<String> dnsNames;
+  private final PollTokens tokens;
+  private final boolean helpers;
 
-  private HaproxyConfiguration(HostPort agent, Set<String> dnsNames) {
+  private HaproxyConfiguration(
+      HostPort agent, Set<String> dnsNames, PollTokens tokens, boolean helpers) {
     this.agent = agent;
     this.dnsNames = dnsNames;
+    this.tokens = tokens;
+    this.helpers = helpers;
   }
 
   /**
@@ -72,13 +91,17 @@ public final class HaproxyConfiguration {
    * @param dashboards the HTTPS addresses of the instances; empty for no frontend
    * @param inDns selects the names to resolve at run time. HAProxy then ignores the hosts file and
    *     search domains, and would disable a server whose name needs them.
+   * @param helpers whether the helpers of {@code failover haproxy --install} close the sessions of
+   *     lost and replaced servers. Otherwise timeouts do, which also end some healthy sessions.
    */
   public static String of(
       List<Cluster> clusters,
       Function<String, Optional<ClusterPort>> ports,
       List<HostPort> agents,
       List<HostPort> dashboards,
-      UnaryOperator<Set<String>> inDns) {
+      UnaryOperator<Set<String>> inDns,
+      PollTokens tokens,
+      boolean helpers) {
     List<HostPort> nodes =
         clusters.stream().flatMap(it -> it.nodes().stream()).map(Node::address).toList();
     Set<String> names =
@@ -90,9 +113,11 @@ public final class HaproxyConfiguration {
     Set<String> dnsNames = inDns.apply(names);
     // An agent check takes only one address, and resolves it only once.
     boolean relayed = agents.size() > 1 || dnsNames.contains(agents.getFirst().host());
-    var file = new HaproxyConfiguration(relayed ? AGENT_RELAY : agents.getFirst(), dnsNames);
+    var file =
+        new HaproxyConfiguration(
+            relayed ? AGENT_RELAY : agents.getFirst(), dnsNames, tokens, helpers);
 
-    List<String> sections = new ArrayList<>(List.of(HEADER));
+    List<String> sections = new ArrayList<>(List.of(HEADER + (helpers ? HELPERS : HARD_STOP)));
     if (!names.isEmpty()) {
       sections.add(file.resolversSection(names));
     }
@@ -119,8 +144,9 @@ public final class HaproxyConfiguration {
   }
 
   /** Returns a section for writes that refers to no other section. */
-  static String standaloneSection(Cluster cluster, ClusterPort port, HostPort agent) {
-    return new HaproxyConfiguration(agent, Set.of()).writeSection(cluster, port);
+  static String standaloneSection(
+      Cluster cluster, ClusterPort port, HostPort agent, PollTokens tokens) {
+    return new HaproxyConfiguration(agent, Set.of(), tokens, false).writeSection(cluster, port);
   }
 
   private String resolversSection(Set<String> names) {
@@ -164,23 +190,24 @@ public final class HaproxyConfiguration {
 
   /** The inspect delay holds a client for one agent interval, so that a reload refuses none. */
   private String writeSection(Cluster cluster, ClusterPort port) {
+    String query = tokens.of(cluster.name()).map(token -> "?token=" + token).orElse("");
     return listener(cluster.name(), port.port())
         + "  tcp-request inspect-delay 600ms\n"
         + "  tcp-request content accept if { nbsrv(%s) gt 0 } || WAIT_END\n"
             .formatted(cluster.name())
-        + servers(cluster, "primary", "500ms on-marked-down shutdown-sessions");
+        + servers(cluster, "primary" + query, "500ms");
   }
 
   /**
-   * A standby that falls behind gets no new sessions, but finishes its queries. The agent says
-   * nothing about a standby that it cannot reach, so HAProxy checks the port itself.
+   * The agent drains a standby that falls behind, and reports it as down once it has stopped
+   * replaying. Only HAProxy can tell whether it still reaches a standby, so it checks the port.
    */
   private String readSection(Cluster cluster, ClusterPort port) {
     String name = cluster.name() + ".read";
     return listener(name, port.readPort())
         + "  balance leastconn\n"
         + "  use_backend %s if { nbsrv(%s) eq 0 }\n".formatted(cluster.name(), name)
-        + servers(cluster, "replica", "2s check inter 2s fastinter 500ms fall 2");
+        + servers(cluster, "replica", "2s check inter 2s fastinter 500ms fall 3");
   }
 
   /** Keepalives find a lost peer. An idle timeout would also end long statements and LISTEN. */
@@ -200,6 +227,7 @@ public final class HaproxyConfiguration {
       clitcpka-intvl 10s
       srvtcpka-idle 4s
       srvtcpka-intvl 1s
+      srvtcpka-cnt 3
       retries 20
       option redispatch 1
     """
@@ -207,18 +235,19 @@ public final class HaproxyConfiguration {
   }
 
   /** Older HAProxy versions ignore {@code tcp-ut} on the default-server line. */
-  private String servers(Cluster cluster, String role, String checks) {
-    return "  default-server init-addr libc,none agent-check agent-addr %s agent-port %s agent-inter %s\n"
+  private String servers(Cluster cluster, String request, String checks) {
+    return "  default-server init-addr libc,none agent-check agent-addr %s agent-port %s agent-inter %s on-marked-down shutdown-sessions\n"
             .formatted(agent.host(), agent.port(), checks)
         + cluster.nodes().stream()
             .map(node ->
-                "  server %s %s tcp-ut 7s agent-send \"/lb/v1/clusters/%s/nodes/%s/%s%s\\n\" disabled\n"
+                "  server %s %s%s agent-send \"/lb/v1/clusters/%s/nodes/%s/%s%s\\n\" disabled\n"
                     .formatted(
                         node.name(),
                         withResolver(node.address()),
+                        helpers ? "" : " tcp-ut 7s",
                         cluster.name(),
                         node.name(),
-                        role,
+                        request,
                         READY_SUFFIX))
             .collect(Collectors.joining());
   }

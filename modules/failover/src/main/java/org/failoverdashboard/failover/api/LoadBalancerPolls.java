@@ -13,9 +13,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.ClientProblem;
+import org.failoverdashboard.core.api.ClusterDependents;
 import org.failoverdashboard.core.api.Dependent;
 import org.failoverdashboard.core.api.TrackedDependent;
 import org.failoverdashboard.core.dependents.PollSurvey;
@@ -23,7 +25,10 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the nodes that load balancers ask about with the inventory. */
+/**
+ * Compares the nodes that load balancers ask about with the inventory. Anyone can poll, so only
+ * polls with the cluster's token count. Other regular polls are merely reported.
+ */
 public final class LoadBalancerPolls {
   /** Fewer requests, or slower ones, are taken for manual tests. */
   private static final int MIN_POLLS = 4;
@@ -34,7 +39,7 @@ public final class LoadBalancerPolls {
   /** Polls need no authentication, so the memory for each cluster is limited. */
   private static final int MAX_SERIES = 1_000;
 
-  private static final int MAX_UNKNOWN_NODES = 5;
+  private static final int MAX_LISTED = 5;
 
   /** A reload or a short stall must not make a load balancer count as lost. */
   private static final long MIN_LOSS_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
@@ -42,16 +47,29 @@ public final class LoadBalancerPolls {
   /** Repeated requests about one node may come from a script that waits for it. */
   private static final Duration SINGLE_NODE_PROBATION = Duration.ofMinutes(10);
 
-  /** A question of whether a node is the primary. The cluster or the node may have been deleted. */
-  public record Poll(String cluster, String node, String client) {}
+  /**
+   * A question of whether a node is the primary. The cluster or the node may have been deleted.
+   *
+   * @param hasToken whether it had the cluster's token
+   */
+  public record Poll(String cluster, String node, String client, boolean hasToken) {}
+
+  /** A series continues when its load balancer is reloaded with the token. */
+  private record SeriesKey(String node, String client) {}
 
   /** The polls of one node by one client. The interval follows the longest recent gap. */
-  private record Series(long firstNanos, long lastNanos, long intervalNanos, long count) {
-    Series next(long now) {
-      long gapNanos = now - lastNanos;
+  private record Series(
+      long firstNanos, long lastNanos, long intervalNanos, long count, boolean hasToken) {
+    Series next(Series poll) {
+      long gapNanos = poll.lastNanos - lastNanos;
       return gapNanos > MAX_INTERVAL_NANOS || (count >= MIN_POLLS && gapNanos > timeoutNanos())
-          ? new Series(now, now, 0, 1)
-          : new Series(firstNanos, now, Math.max(gapNanos, intervalNanos / 10 * 9), count + 1);
+          ? poll
+          : new Series(
+              firstNanos,
+              poll.lastNanos,
+              Math.max(gapNanos, intervalNanos / 10 * 9),
+              count + 1,
+              hasToken || poll.hasToken);
     }
 
     long timeoutNanos() {
@@ -71,13 +89,19 @@ public final class LoadBalancerPolls {
     }
   }
 
-  private final Map<String, Map<Poll, Series>> clusters = new ConcurrentHashMap<>();
+  private final Map<String, Map<SeriesKey, Series>> counted = new ConcurrentHashMap<>();
+  private final Map<String, Map<SeriesKey, Series>> ignored = new ConcurrentHashMap<>();
   private final Set<Poll> unshared = ConcurrentHashMap.newKeySet();
   private volatile boolean complete = true;
   private volatile @Nullable Long completeSinceNanos;
+  private final Function<String, ClusterDependents> dependents;
   private final Time time;
 
-  public LoadBalancerPolls(Time time) {
+  /**
+   * @param dependents by cluster name
+   */
+  public LoadBalancerPolls(Function<String, ClusterDependents> dependents, Time time) {
+    this.dependents = dependents;
     this.time = time;
   }
 
@@ -91,13 +115,23 @@ public final class LoadBalancerPolls {
   /** Records a poll that reached any instance. Returns false if the cluster's limit is reached. */
   public boolean merge(Poll poll) {
     long now = time.nanoTime();
-    Map<Poll, Series> polls =
-        clusters.computeIfAbsent(poll.cluster(), _ -> new ConcurrentHashMap<>());
-    boolean accepted = polls.size() < MAX_SERIES || polls.containsKey(poll);
+    Map<SeriesKey, Series> polls =
+        (counts(poll.cluster(), poll.client(), poll.hasToken()) ? counted : ignored)
+            .computeIfAbsent(poll.cluster(), _ -> new ConcurrentHashMap<>());
+    SeriesKey key = new SeriesKey(poll.node(), poll.client());
+    boolean accepted = polls.size() < MAX_SERIES || polls.containsKey(key);
     if (accepted) {
-      polls.merge(poll, new Series(now, now, 0, 1), (existing, _) -> existing.next(now));
+      polls.merge(key, new Series(now, now, 0, 1, poll.hasToken()), Series::next);
     }
     return accepted;
+  }
+
+  /** A stored load balancer that has never sent a token keeps its protection. */
+  private boolean counts(String cluster, String client, boolean hasToken) {
+    Dependent loadBalancer = Dependent.loadBalancer(client);
+    return hasToken
+        || dependents.apply(cluster).entries().stream()
+            .anyMatch(it -> it.dependent().equals(loadBalancer) && !it.last().hasToken());
   }
 
   /** Returns the polls that have reached this instance since the last call. */
@@ -150,30 +184,37 @@ public final class LoadBalancerPolls {
         at,
         at,
         polls.size() > 1 ? Duration.ZERO : SINGLE_NODE_PROBATION,
-        Duration.ofNanos(MIN_LOSS_TIMEOUT_NANOS + latest.timeoutNanos()));
+        Duration.ofNanos(MIN_LOSS_TIMEOUT_NANOS + latest.timeoutNanos()),
+        polls.stream().anyMatch(Series::hasToken));
   }
 
   /** Returns a client for each polled cluster that is not among these, by cluster name. */
   public Map<String, String> polledClustersExcept(Set<String> names) {
     Map<String, String> polled = new TreeMap<>();
-    clusters.keySet().stream()
+    counted.keySet().stream()
         .filter(name -> !names.contains(name))
-        .flatMap(this::regularPolls)
-        .forEach(poll -> polled.putIfAbsent(poll.cluster(), poll.client()));
+        .forEach(name ->
+            regularPolls(seriesOf(name)).forEach(poll -> polled.putIfAbsent(name, poll.client())));
     return polled;
   }
 
-  private Stream<Poll> regularPolls(String cluster) {
-    return seriesOf(cluster).entrySet().stream()
+  private Stream<SeriesKey> regularPolls(Map<SeriesKey, Series> polls) {
+    return polls.entrySet().stream()
         .filter(it -> it.getValue().isRegular(time.nanoTime()))
         .map(Map.Entry::getKey)
-        .sorted(Comparator.comparing(Poll::client).thenComparing(Poll::node));
+        .sorted(Comparator.comparing(SeriesKey::client).thenComparing(SeriesKey::node));
   }
 
-  private Map<Poll, Series> seriesOf(String cluster) {
-    Map<Poll, Series> polls = clusters.get(cluster);
+  /** Drops the series of a dismissed client without a token, which would list it again. */
+  private Map<SeriesKey, Series> seriesOf(String cluster) {
+    Map<SeriesKey, Series> polls = withoutExpired(counted.get(cluster));
+    polls.entrySet().removeIf(it -> !counts(cluster, it.getKey().client(), it.getValue().hasToken()));
+    return polls;
+  }
+
+  private Map<SeriesKey, Series> withoutExpired(@Nullable Map<SeriesKey, Series> polls) {
     if (polls == null) {
-      return Map.of();
+      return new HashMap<>();
     }
     polls
         .values()
@@ -183,14 +224,21 @@ public final class LoadBalancerPolls {
 
   public List<ClientProblem> problems(Cluster cluster) {
     Stream<ClientProblem> unknownNodes =
-        regularPolls(cluster.name())
+        regularPolls(seriesOf(cluster.name()))
             .filter(poll -> cluster.node(poll.node()).isEmpty())
-            .limit(MAX_UNKNOWN_NODES)
+            .limit(MAX_LISTED)
             .map(poll ->
                 new ClientProblem(
                     ClientProblem.Cause.LOAD_BALANCER_OUTDATED, poll.node(), poll.client()));
-    return Stream.concat(complete ? missingNodes(cluster).stream() : Stream.empty(), unknownNodes)
-        .toList();
+    Stream<ClientProblem> ignoredClients =
+        regularPolls(withoutExpired(ignored.get(cluster.name())))
+            .map(SeriesKey::client)
+            .distinct()
+            .filter(client -> !counts(cluster.name(), client, false))
+            .limit(MAX_LISTED)
+            .map(client -> new ClientProblem(ClientProblem.Cause.LOAD_BALANCER_IGNORED, client, ""));
+    List<ClientProblem> missing = complete ? missingNodes(cluster) : List.of();
+    return Stream.of(missing.stream(), unknownNodes, ignoredClients).flatMap(it -> it).toList();
   }
 
   private List<ClientProblem> missingNodes(Cluster cluster) {

@@ -21,6 +21,7 @@ import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.ClientProblem;
+import org.failoverdashboard.core.api.ClusterDependents;
 import org.failoverdashboard.core.api.ManualFailoverRequest;
 import org.failoverdashboard.core.domain.MassFailureDetector;
 import org.failoverdashboard.core.plan.ParallelExecutor;
@@ -85,8 +86,12 @@ final class FailoverBeans {
 
   @Produces
   @Singleton
-  static LoadBalancerPolls loadBalancerPolls(Time time) {
-    return new LoadBalancerPolls(time);
+  static LoadBalancerPolls loadBalancerPolls(
+      Inventory inventory, DependentStore dependents, Time time) {
+    return new LoadBalancerPolls(
+        name ->
+            inventory.cluster(name).map(it -> dependents.of(it.id())).orElse(ClusterDependents.NONE),
+        time);
   }
 
   /** The lease belongs to this run, so a restarted instance is a new holder. */

@@ -24,6 +24,7 @@ import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.failover.api.InstanceRegistry;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.failover.internal.clients.PollSharing;
+import org.failoverdashboard.failover.internal.clients.PollTokenStore;
 import org.failoverdashboard.failover.internal.emergency.EmergencyFailoverService;
 import org.failoverdashboard.failover.internal.emergency.EmergencyJournal;
 import org.failoverdashboard.failover.internal.emergency.EmergencySocket;
@@ -126,6 +127,7 @@ final class FailoverEnvironment {
   static List<PeriodicTask> loadBalancerTasks(
       AgentAddressStore agents,
       LoadBalancerPolls polls,
+      PollTokenStore tokens,
       PollChannel channel,
       InstanceRegistry instances,
       ControlDatabase database,
@@ -136,7 +138,9 @@ final class FailoverEnvironment {
     return List.of(
         new PeriodicTask("publish-agent-address", Duration.ofSeconds(5), agents::publish)
             .when(database::migrated),
-        new PeriodicTask("share-load-balancer-polls", Duration.ofSeconds(1), sharing::share));
+        // Without the tokens, this instance records no polls, so it must not count as complete.
+        new PeriodicTask("share-load-balancer-polls", Duration.ofSeconds(1), sharing::share)
+            .when(tokens::isLoaded));
   }
 
   @Produces

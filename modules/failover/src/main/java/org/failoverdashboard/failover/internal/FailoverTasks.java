@@ -18,6 +18,7 @@ import org.failoverdashboard.failover.internal.archive.ArchiveGapStore;
 import org.failoverdashboard.failover.internal.archive.ArchiveMonitor;
 import org.failoverdashboard.failover.internal.clients.DependentStore;
 import org.failoverdashboard.failover.internal.clients.DependentTracker;
+import org.failoverdashboard.failover.internal.clients.PollTokenStore;
 import org.failoverdashboard.failover.internal.hooks.ConfiguredHooks;
 import org.failoverdashboard.failover.internal.hosts.HostAccessStore;
 import org.failoverdashboard.failover.internal.instances.JdbcVoteStore;
@@ -106,6 +107,7 @@ record FailoverTasks(
       ArchiveMonitor archives,
       SafeguardStore safeguards,
       DependentStore dependents,
+      PollTokenStore pollTokens,
       RejoinCoordinator rejoins,
       JobExecutor jobs,
       DrillSwitchback drills,
@@ -129,6 +131,7 @@ record FailoverTasks(
             new Step("check-hooks", () -> hooks.refresh(readiness)),
             new Step("record-safeguards", safeguards::reconcile),
             new Step("read-dependents", dependents::refresh),
+            new Step("read-poll-secret", pollTokens::load),
             new Step("expire-approvals", approvals::expire),
             new Step("read-ownership", ownership::read));
     return withControlDatabase(

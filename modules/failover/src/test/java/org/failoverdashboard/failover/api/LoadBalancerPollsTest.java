@@ -6,10 +6,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.core.api.ClientProblem;
+import org.failoverdashboard.core.api.ClusterDependents;
+import org.failoverdashboard.core.api.Dependent;
+import org.failoverdashboard.core.api.TrackedDependent;
+import org.failoverdashboard.core.dependents.DependentRules;
+import org.failoverdashboard.core.dependents.PollSurvey;
 import org.failoverdashboard.failover.internal.clients.PollSharing;
 import org.failoverdashboard.fixtures.ManualTime;
 import org.failoverdashboard.fixtures.NodeFixtures;
@@ -23,7 +29,9 @@ import org.junit.jupiter.api.Test;
 
 class LoadBalancerPollsTest {
   private final ManualTime time = new ManualTime();
-  private final LoadBalancerPolls polls = new LoadBalancerPolls(time);
+  private ClusterDependents dependents = ClusterDependents.NONE;
+  private boolean sendsToken = true;
+  private final LoadBalancerPolls polls = new LoadBalancerPolls(_ -> dependents, time);
   private final Cluster cluster =
       new Cluster(
           new ClusterId(new UUID(0, 1)),
@@ -45,7 +53,8 @@ class LoadBalancerPollsTest {
       time.pass(Duration.ofSeconds(1));
       for (String target : targets) {
         polls.record(
-            new LoadBalancerPolls.Poll("orders", target.substring(1), target.substring(0, 1)));
+            new LoadBalancerPolls.Poll(
+                "orders", target.substring(1), target.substring(0, 1), sendsToken));
       }
     }
     return polls.problems(cluster).stream().map(it -> it.detail() + it.subject()).toList();
@@ -65,6 +74,59 @@ class LoadBalancerPollsTest {
     missingPollsAfter(5);
     assertThat(polls.survey(cluster).sightings()).isEmpty();
     assertThat(polls.survey(cluster).completeFor()).isZero();
+  }
+
+  @Test
+  void pollsWithoutTheTokenAreOnlyReported() {
+    sendsToken = false;
+    missingPollsAfter(5, "Xb", "Xz");
+
+    assertThat(polls.problems(cluster))
+        .containsExactly(new ClientProblem(ClientProblem.Cause.LOAD_BALANCER_IGNORED, "X", ""));
+    assertThat(polls.addresses(cluster)).isEmpty();
+    assertThat(polls.polledClustersExcept(Set.of())).isEmpty();
+  }
+
+  @Test
+  void pollsWithoutTheTokenDisplaceNoLoadBalancer() {
+    for (int node = 0; node < 2_000; node++) {
+      polls.record(new LoadBalancerPolls.Poll("orders", "node-" + node, "Y", false));
+    }
+    assertThat(missingPollsAfter(5, "Xa", "Xb")).containsExactly("Xc");
+  }
+
+  @Test
+  void storedLoadBalancerCountsWithoutTheTokenUntilItHasSentOne() {
+    storeLoadBalancerWithoutToken();
+    assertThat(missingPollsAfter(5, "Xa", "Xb")).containsExactly("Xc");
+
+    sendsToken = true;
+    assertThat(missingPollsAfter(6, "Xa", "Xb", "Xc")).isEmpty();
+    dependents = DependentRules.apply(dependents, polls.survey(cluster));
+
+    sendsToken = false;
+    missingPollsAfter(6, "Xb");
+    assertThat(polls.addresses(cluster)).isEmpty();
+  }
+
+  @Test
+  void dismissedClientWithoutTheTokenIsNotListedAgain() {
+    storeLoadBalancerWithoutToken();
+    missingPollsAfter(5, "Xa", "Xb");
+
+    dependents = ClusterDependents.NONE;
+
+    assertThat(polls.addresses(cluster)).isEmpty();
+  }
+
+  private void storeLoadBalancerWithoutToken() {
+    sendsToken = false;
+    Instant now = time.now();
+    var sighting =
+        new TrackedDependent.Sighting(
+            Dependent.loadBalancer("X"), "", 1, now, now, Duration.ZERO, Duration.ofSeconds(12));
+    dependents =
+        DependentRules.apply(dependents, new PollSurvey(now, List.of(sighting), Duration.ZERO));
   }
 
   @Test
@@ -123,9 +185,9 @@ class LoadBalancerPollsTest {
     sharing.share();
     assertThat(missingPollsAfter(5, "Xb")).as("without the other instance's polls").isEmpty();
 
-    sharing.receive("two\norders a X");
+    sharing.receive("two\norders a X true");
     sharing.share();
     assertThat(missingPollsAfter(1, "Xb")).containsExactly("Xc");
-    assertThat(sent).containsExactly("one\norders b X");
+    assertThat(sent).containsExactly("one\norders b X true");
   }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -89,17 +90,15 @@ final class AddCommandOutput {
     return paragraphs.add(conclusion(cluster, readiness, explanation, serverArgument)).toString();
   }
 
-  /** Returns the cluster's server lines for an HAProxy configuration. */
-  static String haproxyLines(JsonNode cluster) {
-    String clusterName = cluster.path("name").asText();
-    StringBuilder haproxyLines =
-        new StringBuilder("\nUse these HAProxy lines to route clients to the primary:\n\n");
-    for (JsonNode node : cluster.path("nodes")) {
-      haproxyLines.append(
-          "  server %1$s %2$s tcp-ut 7s agent-send \"/lb/v1/clusters/%3$s/nodes/%1$s/primary ready\\n\" disabled\n"
-              .formatted(node.path("name").asText(), formatAddress(node), clusterName));
-    }
-    return haproxyLines + "\n'failover haproxy' prints a complete configuration.\n";
+  /** Returns the server lines of the HAProxy section among the cluster's connection settings. */
+  static String haproxyLines(JsonNode clients) {
+    return "\nUse these HAProxy lines to route clients to the primary:\n\n"
+        + clients.path("settings").findValuesAsText("text").stream()
+            .flatMap(String::lines)
+            .filter(line -> line.startsWith("  server "))
+            .map(line -> line + "\n")
+            .collect(Collectors.joining())
+        + "\n'failover haproxy' prints a complete configuration.\n";
   }
 
   private static String conclusion(

@@ -96,7 +96,7 @@ final class ClusterAdder {
     console.print(
         AddCommandOutput.describeReadiness(
             cluster, readiness, fetchIgnoringErrors(cluster, "explain"), serverArgument));
-    console.print(AddCommandOutput.haproxyLines(get(CLUSTERS_PATH + "/" + cluster)));
+    console.print(AddCommandOutput.haproxyLines(fetchIgnoringErrors(cluster, "clients")));
   }
 
   /** Ignores errors, because a newly added cluster may have no data yet. */

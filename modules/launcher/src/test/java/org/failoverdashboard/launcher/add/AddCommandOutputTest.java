@@ -7,8 +7,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.failoverdashboard.client.ApiClient;
 import org.failoverdashboard.launcher.LauncherException;
 import org.junit.jupiter.api.Test;
@@ -90,14 +88,10 @@ class AddCommandOutputTest {
 
   @Test
   void printsHaproxyLineForEachNode() throws IOException {
-    String nodes =
-        "{'name':'billing-1','host':'10.1.0.4','port':5432},{'name':'billing-2','host':'10.2.0.4','port':5432}";
+    String section = "listen billing\\n  mode tcp\\n  server a 10.1.0.4\\n  server b 10.2.0.4\\n";
 
-    String lines =
-        AddCommandOutput.haproxyLines(json("{'name':'billing','nodes':[" + nodes + "]}"));
-
-    assertThat(Files.readString(Path.of("../../docs/operations/load-balancing.md")))
-        .contains(lines.substring(lines.indexOf("  server"), lines.lastIndexOf("\n\n")));
+    assertThat(AddCommandOutput.haproxyLines(json("{'settings':[{'text':'" + section + "'}]}")))
+        .contains(":\n\n  server a 10.1.0.4\n  server b 10.2.0.4\n\n");
   }
 
   @Test

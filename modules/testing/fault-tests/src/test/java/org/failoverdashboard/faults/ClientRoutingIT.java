@@ -170,33 +170,72 @@ class ClientRoutingIT extends DedicatedLab {
   }
 
   @Test
-  void poolersDnsAndDriversFollowFailover() throws Exception {
-    LabNode oldPrimary = lab.primary();
+  void nameForReadsOmitsALaggingStandby() throws Exception {
+    Map<String, String> addresses = dnsAddresses();
+    LabNode lagging = lab.standbys().getFirst();
+    try (Knot knot = new Knot(lab.directory)) {
+      declareDns(knot, addresses);
+      try {
+        setApplyDelay(lagging, "1h");
+        lab.execute(lab.primary(), "select lo_unlink(lo_create(0))");
+
+        lab.await("one standby is listed", () -> knot.resolve(REPLICAS_HOSTNAME).size() == 1);
+        assertThat(knot.resolve(REPLICAS_HOSTNAME))
+            .containsExactly(addresses.get(lab.standbys().getLast().name()));
+      } finally {
+        setApplyDelay(lagging, "0");
+      }
+      lab.await("both are listed again", () -> knot.resolve(REPLICAS_HOSTNAME).size() == 2);
+    }
+  }
+
+  private void setApplyDelay(LabNode standby, String delay) {
+    SqlClient.on(standby)
+        .execute(
+            "alter system set recovery_min_apply_delay = '" + delay + "'",
+            "select pg_reload_conf()");
+    lab.await(
+        "the delay applies",
+        () -> SqlClient.on(standby).text("show recovery_min_apply_delay").equals(delay));
+  }
+
+  private Map<String, String> dnsAddresses() {
     Map<String, String> addresses = new HashMap<>();
     lab.cluster
         .nodes()
         .forEach(node -> addresses.put(node.name(), "127.0.1." + (addresses.size() + 1)));
+    return addresses;
+  }
+
+  private void declareDns(Knot knot, Map<String, String> addresses) {
+    declareRouting(
+        Map.of(
+            "poolers",
+            List.of(first.form(true), second.form(true)),
+            "dns",
+            new DnsForm(
+                "127.0.0.1",
+                knot.port,
+                "db.test",
+                PRIMARY_HOSTNAME,
+                REPLICAS_HOSTNAME,
+                null,
+                "failover",
+                null,
+                addresses,
+                null,
+                null,
+                true)));
+    lab.await("the names are created", () -> knot.resolve(REPLICAS_HOSTNAME).size() == 2);
+  }
+
+  @Test
+  void poolersDnsAndDriversFollowFailover() throws Exception {
+    LabNode oldPrimary = lab.primary();
+    Map<String, String> addresses = dnsAddresses();
     try (Knot knot = new Knot(lab.directory);
         Connection staleConnection = first.connect()) {
-      declareRouting(
-          Map.of(
-              "poolers",
-              List.of(first.form(true), second.form(true)),
-              "dns",
-              new DnsForm(
-                  "127.0.0.1",
-                  knot.port,
-                  "db.test",
-                  PRIMARY_HOSTNAME,
-                  REPLICAS_HOSTNAME,
-                  null,
-                  "failover",
-                  null,
-                  addresses,
-                  null,
-                  null,
-                  true)));
-      lab.await("the names are created", () -> knot.resolve(REPLICAS_HOSTNAME).size() == 2);
+      declareDns(knot, addresses);
       assertThat(knot.resolve(PRIMARY_HOSTNAME)).containsExactly(addresses.get(oldPrimary.name()));
       Dns dns =
           new Dns(
@@ -283,7 +322,7 @@ class ClientRoutingIT extends DedicatedLab {
                 .toList());
     Credentials login = lab.cluster.writer();
     List<String> settings =
-        ConnectionSetting.of(fencedFirst, Optional.empty(), 9480).stream()
+        ConnectionSetting.of(fencedFirst, Optional.empty(), 9480, _ -> Optional.empty()).stream()
             .map(
                 it -> it.text().replace("USER", login.user()).replace("DATABASE", login.database()))
             .toList();

@@ -12,15 +12,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.core.api.ClientProblem;
 import org.failoverdashboard.core.api.ClientProblem.Cause;
 import org.failoverdashboard.failover.api.ClientPaths.DnsStatus;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.inventory.ClientRouting.Dns;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +45,10 @@ final class DnsController {
   private volatile Map<String, Set<InetAddress>> publishedRecords = Map.of();
   private volatile @Nullable String error;
   private @Nullable Target verifiedTarget;
+
+  /** The standbys that were behind when the primary last accepted writes. */
+  private Set<NodeId> behind = Set.of();
+
   private long nextCheckNanos;
 
   DnsController(ClusterId cluster, Dns dns, RoutingContext context) {
@@ -92,7 +100,8 @@ final class DnsController {
       return;
     }
     Target target =
-        new Target(current.term(), primary, replicas(primary, nodes), context.mayAct(cluster));
+        new Target(
+            current.term(), primary, replicas(current, primary, nodes), context.mayAct(cluster));
     if (target.equals(verifiedTarget) && !context.hasPassed(nextCheckNanos)) {
       return;
     }
@@ -115,8 +124,16 @@ final class DnsController {
    * Standbys stay listed while the primary is down, although they cannot stream. Without any, the
    * primary serves reads.
    */
-  private List<Node> replicas(Node primary, List<NodeObservations> nodes) {
+  private List<Node> replicas(Cluster current, Node primary, List<NodeObservations> nodes) {
     boolean primaryDown = !context.acceptsWrites(cluster, primary);
+    if (!primaryDown) {
+      behind =
+          context.views().cluster(current.name()).stream()
+              .flatMap(view -> view.nodes().stream())
+              .filter(node -> isBehind(node, current.policy().lagWarning()))
+              .map(NodeView::id)
+              .collect(Collectors.toSet());
+    }
     List<Node> standbys =
         nodes.stream()
             .filter(it ->
@@ -130,8 +147,15 @@ final class DnsController {
                     .isPresent())
             .map(NodeObservations::node)
             .filter(node -> !node.maintenance() && !node.id().equals(primary.id()))
+            .filter(node -> !behind.contains(node.id()))
             .toList();
     return standbys.isEmpty() ? List.of(primary) : standbys;
+  }
+
+  /** The state covers a repeated lag, and the time covers a standby that does not stream. */
+  private static boolean isBehind(NodeView node, Duration limit) {
+    Duration lag = node.lagTime();
+    return node.state() == NodeState.LAGGING || (lag != null && lag.compareTo(limit) > 0);
   }
 
   /** Returns whether the records are current afterwards. */

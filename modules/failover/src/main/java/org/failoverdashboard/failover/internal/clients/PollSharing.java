@@ -15,7 +15,8 @@ import org.failoverdashboard.monitoring.api.sharing.PollChannel;
  * Merges the polls of all instances. A load balancer may ask any of them about any node, so one
  * instance alone would report nodes as missing.
  *
- * <p>A message has the instance's name on its first line, and then one poll on each line.
+ * <p>A message has the instance's name on its first line, and then one poll on each line: the
+ * cluster, the node, the client and whether it had the token.
  */
 public final class PollSharing {
   private static final Duration MAX_MESSAGE_AGE = Duration.ofSeconds(3);
@@ -55,7 +56,9 @@ public final class PollSharing {
     if (instances.all().size() > 1 || !receivedNanos.isEmpty()) {
       channel.publishPolls(
           recent.stream()
-              .map(poll -> "\n" + poll.cluster() + " " + poll.node() + " " + poll.client())
+              .map(poll ->
+                  "\n%s %s %s %s"
+                      .formatted(poll.cluster(), poll.node(), poll.client(), poll.hasToken()))
               .collect(Collectors.joining("", instanceName, "")));
     }
   }
@@ -69,8 +72,13 @@ public final class PollSharing {
           .skip(1)
           .map(line -> line.split(" ", -1))
           .filter(fields -> fields.length >= 3)
-          .forEach(
-              fields -> polls.merge(new LoadBalancerPolls.Poll(fields[0], fields[1], fields[2])));
+          .forEach(fields ->
+              polls.merge(
+                  new LoadBalancerPolls.Poll(
+                      fields[0],
+                      fields[1],
+                      fields[2],
+                      fields.length > 3 && Boolean.parseBoolean(fields[3]))));
     }
   }
 }

@@ -23,6 +23,7 @@ import org.failoverdashboard.core.supervise.operations.ManagerClient;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -33,6 +34,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 public record RoutingContext(
     Inventory inventory,
     MonitoringService monitoring,
+    LiveClusterViews views,
     NodeConnections connections,
     RouteStore store,
     Leadership leadership,
