@@ -26,7 +26,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.threads.ManagedThreads;
-import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.InstanceProgress;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
 import org.failoverdashboard.failover.api.PollTokens;
@@ -69,7 +68,7 @@ public class HaproxyAgent {
   @Inject private LoadBalancerPolls polls;
   @Inject private PollTokens tokens;
   @Inject private Inventory inventory;
-  @Inject private Time time;
+  @Inject private ReplayStallDetector stalls;
 
   @Inject
   @Setting.Value(Setting.AGENT_PORT)
@@ -80,13 +79,11 @@ public class HaproxyAgent {
   private String host;
 
   private final Semaphore connectionPermits = new Semaphore(MAX_CONNECTIONS);
-  private AgentReplies replies;
   private volatile boolean stopped;
   private volatile @Nullable ServerSocket serverSocket;
 
   @PostConstruct
   void start() {
-    replies = new AgentReplies(live, inventory::port, new ReplayStallDetector(time));
     if (port != 0) {
       threads.newThread(this::run).start();
     }
@@ -169,9 +166,10 @@ public class HaproxyAgent {
       client.setSoTimeout(READ_TIMEOUT_MS);
       String address = client.getInetAddress().getHostAddress();
       Optional<String> response =
-          replies.replyTo(
-              readRequest(client),
-              (check, token) -> check.recordIn(polls, inventory, tokens, address, token));
+          new AgentReplies(live, inventory::port, stalls)
+              .replyTo(
+                  readRequest(client),
+                  (check, token) -> check.recordIn(polls, inventory, tokens, address, token));
       if (response.isPresent()) {
         client.getOutputStream().write((response.get() + "\n").getBytes(StandardCharsets.US_ASCII));
       }

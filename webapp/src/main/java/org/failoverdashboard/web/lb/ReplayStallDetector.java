@@ -1,9 +1,11 @@
 package org.failoverdashboard.web.lb;
 
+import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.routing.RoutingDecision;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Detects nodes that have stopped replaying the WAL of a writable primary. It compares successive
  * agent checks, so only time that this instance has observed counts.
  */
+@SingletonBean
 final class ReplayStallDetector {
   /** A nearly idle primary can leave a record partly written for 15 s. */
   private static final Duration LIMIT = Duration.ofSeconds(25);
@@ -43,6 +46,7 @@ final class ReplayStallDetector {
   private final Map<NodeId, Stall> stalls = new ConcurrentHashMap<>();
   private final Time time;
 
+  @Inject
   ReplayStallDetector(Time time) {
     this.time = time;
   }
