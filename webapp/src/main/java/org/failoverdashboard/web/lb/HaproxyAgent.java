@@ -28,6 +28,7 @@ import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.threads.ManagedThreads;
 import org.failoverdashboard.failover.api.InstanceProgress;
 import org.failoverdashboard.failover.api.LoadBalancerPolls;
+import org.failoverdashboard.failover.api.PollTokens;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,9 @@ public class HaproxyAgent {
   @Inject private LiveClusterViews live;
   @Inject private InstanceProgress progress;
   @Inject private LoadBalancerPolls polls;
+  @Inject private PollTokens tokens;
   @Inject private Inventory inventory;
+  @Inject private ReplayStallDetector stalls;
 
   @Inject
   @Setting.Value(Setting.AGENT_PORT)
@@ -161,12 +164,12 @@ public class HaproxyAgent {
   private void serveClient(Socket client) {
     try (client) {
       client.setSoTimeout(READ_TIMEOUT_MS);
+      String address = client.getInetAddress().getHostAddress();
       Optional<String> response =
-          new AgentReplies(live, inventory::port)
+          new AgentReplies(live, inventory::port, stalls)
               .replyTo(
                   readRequest(client),
-                  check ->
-                      check.recordIn(polls, inventory, client.getInetAddress().getHostAddress()));
+                  (check, token) -> check.recordIn(polls, inventory, tokens, address, token));
       if (response.isPresent()) {
         client.getOutputStream().write((response.get() + "\n").getBytes(StandardCharsets.US_ASCII));
       }
