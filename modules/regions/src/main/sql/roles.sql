@@ -37,7 +37,8 @@ GRANT EXECUTE ON FUNCTION pg_reload_conf() TO failover_act;
 -- Used when a standby cannot be detached.
 GRANT EXECUTE ON FUNCTION pg_wal_replay_pause(), pg_wal_replay_resume() TO failover_act;
 
--- PostgreSQL 15 and later. A checkpoint shortens a switchover that has to stop the primary.
+-- PostgreSQL 15 and later. A checkpoint shortens a switchover that has to stop the primary. PostgreSQL logs each new
+-- primary_conninfo, so log_min_messages is raised during the reload if that contains a password.
 DO $$ BEGIN
   IF current_setting('server_version_num')::int >= 150000 THEN
     GRANT pg_checkpoint TO failover_act;
@@ -45,6 +46,7 @@ DO $$ BEGIN
       primary_conninfo, primary_slot_name, synchronous_standby_names, synchronous_commit,
       default_transaction_read_only, wal_receiver_timeout, wal_keep_size, max_slot_wal_keep_size
       TO failover_act';
+    EXECUTE 'GRANT SET, ALTER SYSTEM ON PARAMETER log_min_messages TO failover_act';
   END IF;
 END $$;
 
@@ -83,6 +85,42 @@ DO $do$ BEGIN
   GRANT USAGE ON SCHEMA failover_act TO failover_act;
   GRANT EXECUTE ON FUNCTION failover_act.unblock_replay() TO failover_act;
 END $do$;
+
+-- Lists the databases in which an unlogged table has data, so that the others need no login before a switchover. Such a
+-- table has an empty initialization fork, unlike an index or a sequence.
+CREATE OR REPLACE FUNCTION failover_act.unlogged_databases() RETURNS SETOF oid
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $unlogged_databases$
+  SELECT DISTINCT d.oid
+  FROM pg_database d, pg_tablespace t, pg_control_system(),
+    format('%s/%s/', CASE spcname WHEN 'pg_default' THEN 'base' ELSE format('pg_tblspc/%s/PG_%s_%s',
+      t.oid, current_setting('server_version_num')::int / 10000, catalog_version_no) END, d.oid) directory,
+    pg_ls_dir(directory, true, false) file
+  WHERE CASE WHEN right(file, 5) = '_init' THEN (pg_stat_file(directory || file, true)).size = 0
+    AND (pg_stat_file(directory || left(file, -5), true)).size > 0 END
+$unlogged_databases$;
+
+-- Tests a standby's replication login to another node without interrupting its stream. It runs the server's psql, which
+-- only connects. The setting failover_dashboard.login holds a connection service file, and afterward the result. The file
+-- reaches psql as input, never the shell or the process list.
+CREATE OR REPLACE FUNCTION failover_act.test_login() RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $test_login$
+DECLARE
+  psql text := (SELECT setting || '/psql' FROM pg_config WHERE name = 'BINDIR');
+BEGIN
+  IF NOT pg_is_in_recovery() OR (pg_stat_file(psql, true)).size IS NULL THEN
+    PERFORM set_config('failover_dashboard.login', 'untested', false);
+    RETURN;
+  END IF;
+  EXECUTE format('COPY (SELECT unnest(string_to_array(current_setting(%L), chr(10)))) TO PROGRAM %L
+      (FORMAT csv, DELIMITER %L, QUOTE %L)',
+    'failover_dashboard.login',
+    format('PGSERVICEFILE=/dev/stdin "%s" -Xw -f /dev/null "service=test replication=true"', psql), chr(1), chr(2));
+  PERFORM set_config('failover_dashboard.login', 'passed', false);
+EXCEPTION WHEN external_routine_exception THEN
+  PERFORM set_config('failover_dashboard.login', 'failed', false);
+END $test_login$;
+REVOKE ALL ON FUNCTION failover_act.unlogged_databases(), failover_act.test_login() FROM PUBLIC;
+GRANT EXECUTE ON FUNCTION failover_act.unlogged_databases(), failover_act.test_login() TO failover_act;
 
 -- Privileges that are not granted, and the consequences:
 -- * Superuser sessions on a primary cannot be terminated. A switchover is refused while one is open. On a fenced primary

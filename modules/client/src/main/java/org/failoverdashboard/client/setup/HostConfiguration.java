@@ -103,7 +103,8 @@ record HostConfiguration(
       changes.add("move the password to .pgpass");
       script.set("PASSFILE", "");
     }
-    if (!changes.isEmpty()) {
+    // The reload would log a remaining password. Enabling synchronous replication sets the name.
+    if (!changes.isEmpty() && (usesPatronisFile || !changed.hasPassword())) {
       script
           .set("FORMER_CONNINFO", member.report().value("primary_conninfo"))
           .set("CONNINFO", changed.format())

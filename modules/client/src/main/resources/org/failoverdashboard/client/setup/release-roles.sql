@@ -44,7 +44,7 @@ BEGIN
 
   IF to_regrole('failover_act') IS NULL AND to_regprocedure('failover_act.unblock_replay()') IS NOT NULL THEN
     BEGIN
-      DROP FUNCTION failover_act.unblock_replay();
+      DROP FUNCTION IF EXISTS failover_act.unblock_replay(), failover_act.unlogged_databases(), failover_act.test_login();
       DROP SCHEMA failover_act;
       report := report || 'change: Drop the schema failover_act'::text;
     EXCEPTION WHEN dependent_objects_still_exist THEN

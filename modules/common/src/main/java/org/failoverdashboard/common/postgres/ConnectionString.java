@@ -53,6 +53,20 @@ public final class ConnectionString {
     return Optional.ofNullable(valuesByKeyword.get(keyword)).filter(value -> !value.isEmpty());
   }
 
+  /** Whether it contains the password of a role or of a client key. */
+  public boolean hasPassword() {
+    return value("password").isPresent() || value("sslpassword").isPresent();
+  }
+
+  /** Like {@link #hasPassword}, and true for a text that cannot be parsed. */
+  public static boolean mayHavePassword(String text) {
+    try {
+      return parse(text).hasPassword();
+    } catch (IllegalArgumentException _) {
+      return true;
+    }
+  }
+
   /**
    * Whether libpq verifies the host name. {@code sslrootcert=system} implies this (PostgreSQL
    * manual, 32.1.2).
@@ -162,6 +176,15 @@ public final class ConnectionString {
     return valuesByKeyword.entrySet().stream()
         .map(pair -> pair.getKey() + "='" + escape(pair.getValue()) + "'")
         .collect(Collectors.joining(" "));
+  }
+
+  /** Returns a connection service file (PostgreSQL manual, 32.17) with these values replaced. */
+  public String formatAsService(String service, Map<String, String> replacements) {
+    Map<String, String> values = new LinkedHashMap<>(valuesByKeyword);
+    values.putAll(replacements);
+    return values.entrySet().stream()
+        .map(pair -> pair.getKey() + "=" + pair.getValue())
+        .collect(Collectors.joining("\n", "[" + service + "]\n", ""));
   }
 
   private static String escape(String value) {

@@ -16,6 +16,7 @@ import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.common.postgres.MutedReload;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
@@ -350,14 +351,18 @@ final class PrimaryConninfoEditor {
         """;
     sql.run(
         standby,
-        connection ->
-            upstream.equals(text(connection, storedConninfoSql))
-                ? NodeSql.roundTrip(
-                    connection,
-                    row -> row.getString(1),
-                    AlterSystem.statement("primary_conninfo", null),
-                    RELOAD_SQL)
-                : setUpstream(connection, upstream));
+        connection -> {
+          if (!upstream.equals(text(connection, storedConninfoSql))) {
+            return setUpstream(connection, upstream);
+          }
+          // The reset then changes no value, so it logs none.
+          setUnlogged(connection, upstream);
+          return NodeSql.roundTrip(
+              connection,
+              row -> row.getString(1),
+              AlterSystem.statement("primary_conninfo", null),
+              RELOAD_SQL);
+        });
   }
 
   /** Reattaches a standby. Succeeds on an unwritable disk if the detach never took effect. */
@@ -382,10 +387,22 @@ final class PrimaryConninfoEditor {
 
   /** Returns the name of the slot it streams from; empty when none. */
   static String setUpstream(Connection connection, String upstream) throws SQLException {
+    if (setUnlogged(connection, upstream)) {
+      return text(connection, "show primary_slot_name");
+    }
     return NodeSql.roundTrip(
         connection,
         row -> String.valueOf(row.getString(1)),
         AlterSystem.statement("primary_conninfo", upstream),
         "select current_setting('primary_slot_name') from pg_reload_conf()");
+  }
+
+  /**
+   * Sets an upstream that contains a password, and returns whether it did. A missing privilege must
+   * not stop a failover; the check password-logged reports it beforehand.
+   */
+  private static boolean setUnlogged(Connection connection, String upstream) throws SQLException {
+    return ConnectionString.mayHavePassword(upstream)
+        && MutedReload.setPrimaryConninfo(connection, upstream);
   }
 }

@@ -119,6 +119,40 @@ final class JdbcNodeOperationsIT {
     assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
   }
 
+  @Test
+  void changingUpstreamLogsNoPasswordAndKeepsLogLevel() throws Exception {
+    String upstream = servers.upstream(node(other)).connection();
+    Path configuration = other.server().dataDirectory().resolve("postgresql.conf");
+    Files.writeString(configuration, "primary_conninfo = '" + upstream + "'\n", StandardOpenOption.APPEND);
+    execute(
+        other,
+        "alter system set log_statement = 'all'",
+        "alter system set log_min_messages = 'notice'",
+        "select pg_reload_conf()");
+    awaitQueryResult(other, "show log_statement", "all");
+
+    servers.attach(node(other), upstream, node(candidate));
+    awaitQueryResult(candidate, "select count(*) from pg_stat_replication", "1");
+    servers.reattach(node(other), upstream);
+
+    assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
+    awaitQueryResult(other, "show log_min_messages", "notice");
+    assertThat(Files.readString(other.server().settings().log()))
+        .contains("show log_min_messages")
+        .doesNotContain(cluster.observer().password());
+  }
+
+  @Test
+  void upstreamChangesWithoutPrivilegeToMuteLog() throws Exception {
+    execute(oldPrimary, "revoke all on parameter log_min_messages from failover_act");
+    awaitQueryResult(
+        other, "select has_parameter_privilege('failover', 'log_min_messages', 'set')", "f");
+
+    servers.attach(node(other), servers.upstream(node(other)).connection(), node(candidate));
+
+    awaitQueryResult(candidate, "select count(*) from pg_stat_replication", "1");
+  }
+
   /** As Patroni signs in, a moment after it was started; asked over a session from before. */
   @Test
   void detectsOtherFailoverManagerWhenReadingUpstream() throws Exception {

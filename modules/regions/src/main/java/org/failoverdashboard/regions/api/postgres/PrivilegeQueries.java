@@ -36,17 +36,10 @@ public final class PrivilegeQueries {
   /** The privilege to terminate superuser sessions, which only superusers have. */
   public static final String END_SUPERUSER_SESSIONS = "end-sessions-of-superusers";
 
-  /**
-   * Whether the user can call {@code failover_act.unblock_replay()} of roles.sql. A function of
-   * that name that an ordinary user could have created must never run.
-   */
-  public static final String CAN_UNBLOCK_REPLAY_SQL =
-      """
-      exists (select from pg_proc p join pg_namespace n on n.oid = pronamespace
-        where nspname = 'failover_act' and proname = 'unblock_replay' and pronargs = 0
-          and array[proowner, nspowner] <@ array(select oid from pg_roles where rolsuper)
-          and has_schema_privilege(n.oid, 'usage') and has_function_privilege(p.oid, 'execute'))\
-      """;
+  /** The privilege to change a {@code primary_conninfo} without logging its password. */
+  public static final String MUTE_LOG = "set-log-min-messages";
+
+  public static final String CAN_UNBLOCK_REPLAY_SQL = canCallSql("unblock_replay");
 
   /** The id prefix of privileges to change a parameter. */
   private static final String SET_PREFIX = "set-";
@@ -134,9 +127,29 @@ public final class PrivilegeQueries {
           settingPrivilege("synchronous_commit", "to block commits on a fenced primary"),
           settingPrivilege(
               "wal_receiver_timeout",
-              "to make standbys request a reply from an unresponsive primary"));
+              "to make standbys request a reply from an unresponsive primary"),
+          new PrivilegeDefinition(
+              MUTE_LOG,
+              "has_parameter_privilege('log_min_messages', 'set')"
+                  + " and has_parameter_privilege('log_min_messages', 'alter system')",
+              "to keep a password in primary_conninfo out of the server log",
+              "GRANT SET, ALTER SYSTEM ON PARAMETER log_min_messages TO %s"));
 
   private PrivilegeQueries() {}
+
+  /**
+   * Returns the condition that the user can call this function of roles.sql. A function of that name
+   * that an ordinary user could have created must never run.
+   */
+  public static String canCallSql(String function) {
+    return """
+    exists (select from pg_proc p join pg_namespace n on n.oid = pronamespace
+      where nspname = 'failover_act' and proname = '%s' and pronargs = 0
+        and array[proowner, nspowner] <@ array(select oid from pg_roles where rolsuper)
+        and has_schema_privilege(n.oid, 'usage') and has_function_privilege(p.oid, 'execute'))\
+    """
+        .formatted(function);
+  }
 
   private static PrivilegeDefinition settingPrivilege(String name, String purpose) {
     return new PrivilegeDefinition(

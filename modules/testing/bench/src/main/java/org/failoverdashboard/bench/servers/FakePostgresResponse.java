@@ -108,8 +108,8 @@ record FakePostgresResponse(
           "SELECT 0",
           List.of(nullColumn(TEXT), nullColumn(BOOL), nullColumn(TEXT), nullColumn(INT4)));
 
-  /** {@code PrivilegeQueries}: the user, whether ALTER SYSTEM is allowed, and so many rights. */
-  private static final int PRIVILEGE_COUNT = 18;
+  /** {@code PrivilegeQueries}: the user, whether ALTER SYSTEM is allowed, and at most so many rights. */
+  private static final int PRIVILEGE_COUNT = 32;
 
   private static final FakePostgresResponse ALL_PRIVILEGES =
       new FakePostgresResponse(
@@ -144,6 +144,9 @@ record FakePostgresResponse(
           new Known("as dependent_kind", NO_FINDINGS),
           new Known("as entry_type", NO_FINDINGS),
           new Known("as limited_slots", NO_FINDINGS),
+          new Known(
+              "proname = 'unlogged_databases'", row(constant(BOOL, true), constant(BOOL, false))),
+          new Known("select datname, case when has_database_privilege", NO_FINDINGS),
           new Known("select 'STREAMS_TO_NOBODY'", NO_FINDINGS),
           new Known("select quote_ident(current_user)", ALL_PRIVILEGES),
           new Known("pg_stat_get_wal_senders()", PROBE_RESPONSE),
