@@ -139,7 +139,7 @@ public class SynchronousReplicationResource {
                     "Each takes about %.1f ms longer, plus a disk flush on the standby.",
                     latencyMs),
             policy.continuesWithoutStandby()
-                ? "commits continue and an alert fires"
+                ? "commits continue in the primary's region alone, and an alert fires"
                 : "commits block");
   }
 
@@ -150,7 +150,8 @@ public class SynchronousReplicationResource {
       description =
           "Sets each standby's application_name to its node name, and a policy that allows no data loss."
               + " Failover Dashboard then maintains synchronous_standby_names on every node."
-              + " Refused if a custom list exists. With a single standby, on_no_standby is required.")
+              + " Refused if a custom list exists. With a single standby, on_no_standby is required."
+              + " An explicit goal=region needs a second region, and with only two also on_no_standby.")
   @APIResponse(responseCode = "200", description = "The setting now in effect")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Waiting introduce(

@@ -107,12 +107,12 @@ public final class SetupPlanner {
       planHostAccess();
       planPolicy(durability, firstSetup);
       planJobs(jobs);
-      planSynchronousReplication(durability);
+      planSynchronousReplication(durability, regionsByNode);
     } else if (takeover.takesOver()) {
       steps.addAll(takeover.steps(routeSteps.apply(cluster.name())));
       planHosts(it -> configuration.buildScript(it, true));
       planHostAccess();
-      planSynchronousReplication(durability);
+      planSynchronousReplication(durability, regionsByNode);
       planPolicy(durability, true);
       steps.add(takeover.lastStep());
       planJobs(jobs);
@@ -354,7 +354,8 @@ public final class SetupPlanner {
     }
   }
 
-  private void planSynchronousReplication(Durability durability) {
+  private void planSynchronousReplication(
+      Durability durability, Map<String, String> regionsByNode) {
     JsonNode policy = cluster.inventory().path("policy");
     String currentGoal = policy.path("synchronous_goal").asText("none");
     if (durability == Durability.KEEP) {
@@ -384,18 +385,27 @@ public final class SetupPlanner {
             || requestedAction.word().equals(policy.path("on_no_standby").asText()))) {
       return;
     }
+    long regionCount =
+        cluster.members().stream()
+            .filter(it ->
+                it.equals(cluster.primary())
+                    || !cluster.inventoryEntry(it).path("promotion").asText().equals("never"))
+            .map(it -> regionsByNode.getOrDefault(it.name(), ""))
+            .distinct()
+            .count();
     NoStandbyAction action =
-        requestedAction == null && cluster.members().size() == 2
-            ? questions.askNoStandbyAction()
-            : requestedAction;
+        questions.askNoStandbyAction(durability, cluster.members().size(), regionCount);
     if (action == NoStandbyAction.BLOCK && cluster.members().size() == 2) {
       warnings.add(
           "With one standby and --on-no-standby block, a promoted node cannot commit. The cluster will be 'not ready' with an open alert, and switchovers are refused. Use continue, or add a standby.");
     }
     addStep(
         "Make commits wait for a standby"
-            + (durability == Durability.REGION ? " in another region, if there is one" : "")
-            + (action == null ? "" : "; without one, they " + action.word()),
+            + (durability == Durability.REGION ? " in another region" : "")
+            + (action == null ? "" : "; without one, they " + action.word())
+            + (action == NoStandbyAction.CONTINUE && durability == Durability.REGION
+                ? " in one region"
+                : ""),
         () -> registration.enableSynchronousReplication(goal, action));
   }
 

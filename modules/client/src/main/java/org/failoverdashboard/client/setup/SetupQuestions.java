@@ -133,10 +133,22 @@ record SetupQuestions(SetupOptions options, Terminal terminal, boolean attended)
             "region|node|async"));
   }
 
-  NoStandbyAction askNoStandbyAction() {
+  /** Returns null if one failure cannot leave the goal unmet, so that the default applies. */
+  @Nullable NoStandbyAction askNoStandbyAction(
+      Durability durability, int nodeCount, long regionCount) {
+    if (durability == Durability.REGION && regionCount == 1) {
+      throw ClientException.refused(
+          "--durability region needs a promotable standby in another region. Name it with --regions, or use --durability node.");
+    }
+    boolean oneOtherRegion = durability == Durability.REGION && regionCount == 2;
+    if (options.onNoStandby != null || (nodeCount > 2 && !oneOtherRegion)) {
+      return options.onNoStandby;
+    }
     return NoStandbyAction.valueOf(
         askChoice(
-            "Should commits block or continue while the only standby is down",
+            nodeCount == 2
+                ? "Should commits block or continue while the only standby is down"
+                : "Should commits block, or continue in one region, while the other region is unreachable",
             "--on-no-standby",
             "block|continue"));
   }

@@ -1,6 +1,7 @@
 package org.failoverdashboard.regions.api.postgres;
 
 import java.util.Objects;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
@@ -23,7 +24,7 @@ public record SynchronousChoice(
   /**
    * Returns the cluster with the resulting policy. Earlier choices are kept. By default commits
    * block without a standby, except across exactly two regions, where the loss of either would
-   * block them.
+   * block them. A user who names the goal {@code region} must choose: see {@link #requireComplete}.
    */
   public Cluster applyTo(Cluster cluster) {
     Policy policy = cluster.policy();
@@ -31,14 +32,8 @@ public record SynchronousChoice(
     SynchronousGoal effectiveGoal =
         Objects.requireNonNullElse(
             goal, managesStandbys ? policy.synchronousGoal() : SynchronousGoal.REGION);
-    long regionCount =
-        cluster.nodes().stream()
-            .filter(it -> it.promotion() != Promotion.NEVER || it.id().equals(cluster.primary()))
-            .map(Node::region)
-            .distinct()
-            .count();
     NoStandbyAction fallback =
-        !managesStandbys && effectiveGoal == SynchronousGoal.REGION && regionCount == 2
+        !managesStandbys && effectiveGoal == SynchronousGoal.REGION && regionCount(cluster) == 2
             ? NoStandbyAction.CONTINUE
             : policy.onNoStandby();
     return cluster.with(
@@ -46,5 +41,35 @@ public record SynchronousChoice(
             .with(PolicyField.MAX_LOSS_BYTES, 0L)
             .with(PolicyField.SYNCHRONOUS_GOAL, effectiveGoal)
             .with(PolicyField.ON_NO_STANDBY, Objects.requireNonNullElse(onNoStandby, fallback)));
+  }
+
+  /**
+   * Refuses a request for the goal {@code region} that could leave commits in one region without the
+   * user having chosen that.
+   */
+  public void requireComplete(Cluster cluster) {
+    if (goal != SynchronousGoal.REGION) {
+      return;
+    }
+    if (regionCount(cluster) == 1) {
+      throw new InventoryConflictException(
+          "goal",
+          "The goal region needs a promotable standby in another region. Add one, or use the goal node.");
+    }
+    if (regionCount(cluster) == 2
+        && onNoStandby == null
+        && cluster.policy().synchronousGoal() != SynchronousGoal.REGION) {
+      throw new InventoryConflictException(
+          "on_no_standby",
+          "The cluster spans only two regions. Choose what commits do while the other region is unreachable: set on_no_standby to block, or to continue in one region.");
+    }
+  }
+
+  private static long regionCount(Cluster cluster) {
+    return cluster.nodes().stream()
+        .filter(it -> it.promotion() != Promotion.NEVER || it.id().equals(cluster.primary()))
+        .map(Node::region)
+        .distinct()
+        .count();
   }
 }

@@ -25,6 +25,7 @@ import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
+import org.failoverdashboard.common.postgres.MutedReload;
 import org.failoverdashboard.common.postgres.QuorumStandbyNames;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.IdGenerator;
@@ -88,6 +89,7 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   public String enable(String name, SynchronousChoice choice, Actor actor)
       throws InterruptedException {
     Cluster cluster = requireCluster(name);
+    choice.requireComplete(cluster);
     List<Server> servers = new ArrayList<>();
     ReplacedSettings settingsStore = new ReplacedSettings(controlDatabase);
     boolean alreadyEnabled = settingsStore.find(cluster.id()).isPresent();
@@ -123,8 +125,15 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
           node,
           server -> {
             String primaryConninfo = SystemSettings.effectiveValue(server, CONNINFO_SETTING);
-            AlterSystem.writeAndReload(
-                server, CONNINFO_SETTING, withApplicationName(primaryConninfo, standby));
+            ConnectionString renamed = withApplicationName(primaryConninfo, standby);
+            if (!renamed.hasPassword()) {
+              AlterSystem.writeAndReload(server, CONNINFO_SETTING, renamed.format());
+            } else if (!MutedReload.setPrimaryConninfo(server, renamed.format())) {
+              throw new InventoryConflictException(
+                  "",
+                  "Changing the application name of %s would write its replication password to the server log. Fix the readiness finding password-logged, and try again."
+                      .formatted(standby));
+            }
             return standby;
           });
     }
@@ -209,9 +218,9 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
             payload));
   }
 
-  private static String withApplicationName(String upstream, String standby) {
+  private static ConnectionString withApplicationName(String upstream, String standby) {
     try {
-      return ConnectionString.parse(upstream).withApplicationName(standby).format();
+      return ConnectionString.parse(upstream).withApplicationName(standby);
     } catch (IllegalArgumentException malformed) {
       throw new InventoryConflictException(
           "",
