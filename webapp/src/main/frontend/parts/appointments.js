@@ -7,6 +7,7 @@ import { ask, clusterPath } from "../lib/links.js";
 import { written } from "../lib/past.js";
 import { mayAct } from "../lib/rights.js";
 import { setting } from "../lib/settings.js";
+import { overrideFields, overrides } from "./overrides.js";
 import { Reasoned } from "./reasoned.js";
 
 /** Maximum number listed. The rest are counted. */
@@ -116,11 +117,12 @@ export class SetSwitchover extends Reasoned {
       title: `Schedule a switchover of ${name}`, does: "Schedule",
       means: "The switchover starts at the scheduled time. If it is blocked, it is retried until the start window ends. It is then canceled, and an event records the reason.",
       rest: `/clusters/${encodeURIComponent(name)}/appointments`,
-      body: { target: this.value("target") || null, at: written(this.value("at"), setting("zone")), window_minutes: Number(this.value("window") || WINDOWS[1][0]) },
+      body: { target: this.value("target") || null, at: written(this.value("at"), setting("zone")), window_minutes: Number(this.value("window") || WINDOWS[1][0]), override: overrides(this) },
       fields: [
         h("div", { class: "field" }, h("label", { for: "set-at" }, `Start time (${zone})`), h("input", { type: "datetime-local", name: "at", id: "set-at", step: "1", value: field(Math.ceil((opened + QUARTER_MS / 3) / QUARTER_MS) * QUARTER_MS) })),
         h("div", { class: "field" }, h("label", { for: "set-window" }, "Start window"), h("select", { name: "window", id: "set-window" }, WINDOWS.map(([minutes, word]) => h("option", { value: minutes, selected: minutes === WINDOWS[1][0] }, word)))),
         h("div", { class: "field wide" }, h("label", { for: "set-target" }, "New primary"), h("select", { name: "target", id: "set-target" }, h("option", { value: "" }, "Best available standby"), standbys.map((node) => h("option", { value: node.name }, `${node.name} (${node.region})`)))),
+        overrideFields("set"),
       ],
     };
   }

@@ -3,6 +3,7 @@
 import { h } from "../lib/dom.js";
 import { badge } from "../lib/icons.js";
 import { ask } from "../lib/links.js";
+import { overrideFields, overrides } from "./overrides.js";
 import { Reasoned } from "./reasoned.js";
 
 const BLOCKED = { word: "Blocked", icon: "down", tone: "failed" };
@@ -48,7 +49,7 @@ const choice = (name, label, options) =>
 export class Restart extends Planned {
   request({ cluster: { name, nodes, primary }, base }) {
     const inPlace = this.value("method") === "in-place";
-    const switchover = { switch_back: this.value("method") === "back", target: this.value("target") || null };
+    const switchover = { switch_back: this.value("method") === "back", target: this.value("target") || null, override: overrides(this) };
     return {
       title: `Rolling restart of ${name}`, does: "Start restart", rest: `${base}/restart`,
       means: "Nodes restart one at a time, and each catches up before the next. The job stops at the first failure.",
@@ -57,6 +58,7 @@ export class Restart extends Planned {
         choice("scope", "Nodes", [["", "All"], ["pending", "With a pending restart"]]),
         choice("method", "Primary", [["", "Switch over"], ["back", "Switch over and back"], ["in-place", "Restart in place"]]),
         !inPlace && choice("target", "Switchover target", [["", "Best available standby"], ...nodes.filter((node) => node.name !== primary).map((node) => [node.name, node.name])]),
+        !inPlace && overrideFields("job"),
       ],
     };
   }

@@ -6,6 +6,7 @@ import { badge } from "../lib/icons.js";
 import { rpo } from "../lib/incidents.js";
 import { ask, clusterPath, incidentPath, path } from "../lib/links.js";
 import { phaseWord } from "../lib/words.js";
+import { overrideFields, overrides } from "./overrides.js";
 import { Reasoned } from "./reasoned.js";
 
 const MOVE = {
@@ -128,7 +129,7 @@ export class MoveOrder extends Reasoned {
     const reach = this.value("reach");
     const chosen = {
       failure_domain: reach === "" ? this.#body.failure_domain : reach === "domain" || undefined,
-      override: this.value("pause") === "long" ? ["long-pause"] : undefined,
+      override: overrides(this, this.value("pause") === "long" && "long-pause"),
     };
     if (JSON.stringify(chosen) !== JSON.stringify(this.#body)) {
       this.#body = chosen;
@@ -177,7 +178,7 @@ export class MoveOrder extends Reasoned {
     const { title, does, means } = ORDERS[this.#kind];
     return {
       title: `${title}: ${this.#region}${this.#body.failure_domain ? " with its failure domain" : ""}`, does, means, rest: this.#rest, body: this.#body,
-      fields: [this.#reach(), this.#pause(), h("section", { class: "wide", "aria-live": "polite", "aria-label": "Preview" }, this.#foreseen?.() ?? h("p", { class: "quiet" }, "Loading preview …"))],
+      fields: [this.#reach(), this.#pause(), this.#kind !== "drill" && this.#hasBlocked && overrideFields(this.#kind), h("section", { class: "wide", "aria-live": "polite", "aria-label": "Preview" }, this.#foreseen?.() ?? h("p", { class: "quiet" }, "Loading preview …"))],
     };
   }
 

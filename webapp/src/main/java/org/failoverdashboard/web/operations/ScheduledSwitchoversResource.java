@@ -45,12 +45,14 @@ public class ScheduledSwitchoversResource {
    * @param at the start time in ISO-8601, such as 2026-12-24T22:00:00Z
    * @param windowMinutes how much later it may still start; default 15
    * @param reason required
+   * @param override the checks to override, such as {@code unlogged-tables}
    */
   public record AppointmentForm(
       @Nullable String target,
       @Nullable String at,
       @Nullable Long windowMinutes,
-      @Nullable String reason) {}
+      @Nullable String reason,
+      @Nullable List<@Nullable String> override) {}
 
   private static final long DEFAULT_WINDOW_MINUTES = 15;
 
@@ -97,7 +99,8 @@ public class ScheduledSwitchoversResource {
             scheduleForm.target(),
             parseStartTime(scheduleForm.at()),
             parseWindow(scheduleForm.windowMinutes()),
-            scheduleForm.reason());
+            scheduleForm.reason(),
+            OperationRequestParser.parseOverrides(scheduleForm.override()));
     UUID id =
         switchoverScheduler.schedule(
             request,

@@ -66,10 +66,6 @@ final class SwitchoverCommand extends OperationCommand {
     if (windowMinutes != null && at == null) {
       throw ClientException.usage("--window-minutes needs --at.");
     }
-    if (overrides.isUsed() && at != null) {
-      throw ClientException.usage(
-          "A scheduled switchover cannot use --allow-slot-loss or --override.");
-    }
     if (cancel) {
       return cancelScheduled(session);
     }

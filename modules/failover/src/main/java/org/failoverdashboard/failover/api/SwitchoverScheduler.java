@@ -28,17 +28,29 @@ public interface SwitchoverScheduler {
    * @param at the earliest start
    * @param window how much later it may still start
    * @param reason required
+   * @param overrides the checks to override when it is due
    */
   record Request(
       String cluster,
       @Nullable String target,
       Instant at,
       Duration window,
-      @Nullable String reason) {
+      @Nullable String reason,
+      List<String> overrides) {
+    /** Creates a request without overrides. */
+    public Request(
+        String cluster,
+        @Nullable String target,
+        Instant at,
+        Duration window,
+        @Nullable String reason) {
+      this(cluster, target, at, window, reason, List.of());
+    }
+
     /** Returns the operation to submit when the switchover is due. */
     public OperationService.Request order() {
       return new OperationService.Request(
-          cluster, Operation.Kind.SWITCHOVER, target, List.of(), reason);
+          cluster, Operation.Kind.SWITCHOVER, target, overrides, reason);
     }
   }
 

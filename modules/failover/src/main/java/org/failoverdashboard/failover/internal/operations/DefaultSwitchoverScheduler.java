@@ -136,7 +136,8 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
   public UUID schedule(
       Request request, Actor actor, Set<String> responsibleUsers, @Nullable String idempotencyKey) {
     IdempotentRequest idempotency =
-        new IdempotentRequest(actor, idempotencyKey, request.toString());
+        new IdempotentRequest(
+            actor, idempotencyKey, request.toString().replace(", overrides=[]]", "]"));
     Optional<UUID> existingId = store.findDuplicate(idempotency);
     if (existingId.isPresent()) {
       return existingId.get();
@@ -386,7 +387,9 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
     }
     return monitoring
         .cluster(stored.cluster())
-        .flatMap(observed -> preview.obstacle(observed, Operation.Kind.SWITCHOVER, stored.target()))
+        .flatMap(observed ->
+            preview.obstacle(
+                observed, Operation.Kind.SWITCHOVER, stored.target(), stored.overrides()))
         .orElse(null);
   }
 
@@ -411,7 +414,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
                     scheduled.cluster(),
                     Operation.Kind.SWITCHOVER,
                     scheduled.target(),
-                    List.of(),
+                    stored.overrides(),
                     scheduled.reason()),
                 scheduled.orderedBy(),
                 stored.responsible())

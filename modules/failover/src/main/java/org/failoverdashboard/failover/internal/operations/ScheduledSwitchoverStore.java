@@ -76,8 +76,8 @@ public final class ScheduledSwitchoverStore {
   private static final String INSERT_SQL =
       """
       insert into appointment (id, cluster_id, target, reason, ordered_kind, ordered_by, responsible,
-                               begins_at, ends_at, idempotency_key, request_digest)
-      values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+                               begins_at, ends_at, idempotency_key, request_digest, overrides)
+      values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
       """;
 
   private static final String MARK_SUBMITTED_SQL =
@@ -149,7 +149,8 @@ public final class ScheduledSwitchoverStore {
       @Nullable NodeId target,
       Set<String> responsible,
       Window window,
-      long attempt) {}
+      long attempt,
+      List<String> overrides) {}
 
   Optional<UUID> findDuplicate(IdempotentRequest idempotency) {
     return database.call(connection -> idempotency.findIn(connection, TABLE_NAME));
@@ -193,7 +194,8 @@ public final class ScheduledSwitchoverStore {
               request.at(),
               request.at().plus(request.window()),
               entry.sender().key(),
-              entry.sender().digest());
+              entry.sender().digest(),
+              request.overrides().toArray(String[]::new));
           return entry.id();
         });
   }
@@ -246,6 +248,7 @@ public final class ScheduledSwitchoverStore {
         targetNodeId == null ? null : new NodeId(targetNodeId),
         Set.of((String[]) row.getArray("responsible").getArray()),
         Window.valueOf(row.getString("its_window")),
-        row.getLong("attempt"));
+        row.getLong("attempt"),
+        List.of((String[]) row.getArray("overrides").getArray()));
   }
 }

@@ -141,6 +141,25 @@ class AppointmentsIT extends LeaderClusterFixture {
   }
 
   @Test
+  void submitsSwitchoverWithItsOverrides() throws SQLException, FailoverLogException {
+    predictedOutcome = DecisionOutcome.SWITCH_OVER;
+    DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
+    Instant at = time.now().plusSeconds(3600);
+    scheduler.schedule(
+        new SwitchoverScheduler.Request(
+            "orders", "heir", at, Duration.ofHours(1), "tonight", List.of("unlogged-tables")),
+        ADMIN,
+        Set.of("admin"),
+        null);
+    auditedDatabase().update("update appointment set begins_at = now() - interval '1 minute'");
+
+    scheduler.reconcile();
+
+    assertThat(repository().pendingOperations().getFirst().lifts())
+        .containsExactly("unlogged-tables");
+  }
+
+  @Test
   void userAndRuleWithSameNameHaveSeparateIdempotencyKeys() {
     predictedOutcome = DecisionOutcome.SWITCH_OVER;
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);

@@ -1,0 +1,1 @@
+alter table appointment add column overrides text[] not null default '{}';
