@@ -21,12 +21,15 @@ public record Drawback(String node, Harm harm, String check) {
     FAILED_PROMOTION
   }
 
+  /** The only drawback that excludes a standby, unless a request overrides it. */
+  public static final String COLLATION_CHECK = "other-locales";
+
   private static final Set<String> REDUCED_SERVICE_CHECKS =
       Set.of(
           "settings-differ",
           "less-kept-after",
           "less-protected-after",
-          "other-locales",
+          COLLATION_CHECK,
           "no-fsync",
           "no-rewind-from",
           "consumer-refused",

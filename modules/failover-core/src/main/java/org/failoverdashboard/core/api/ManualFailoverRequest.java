@@ -33,6 +33,7 @@ public record ManualFailoverRequest(
           "competing-histories",
           "loss-not-allowed",
           "no-room",
+          Drawback.COLLATION_CHECK,
           "silent-without-quorum");
 
   /** Guards that hold back only automatic failovers. Every manual request overrides them. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param mayLive true unless the primary is proven to have stopped; clients may still be writing to
  *     it
  * @param order the manual failover request; null for an automatic failover
- * @param drawbacks most harmful first; not stored, because they only break ties
+ * @param drawbacks most harmful first; not stored, but taken from the latest readiness checks
  */
 public record PreFailoverTopology(
     Cluster cluster,

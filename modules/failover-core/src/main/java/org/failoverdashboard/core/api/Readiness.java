@@ -163,12 +163,16 @@ public record Readiness(
 
   /** Returns this result without the findings of one check. */
   public Readiness without(String check) {
+    return without(Set.of(check));
+  }
+
+  public Readiness without(Set<String> checks) {
     return new Readiness(
         askedAt,
         askedNanos,
         primary,
         ownership,
-        findings.stream().filter(it -> !it.check().equals(check)).toList(),
+        findings.stream().filter(it -> !checks.contains(it.check())).toList(),
         unverified,
         retention);
   }

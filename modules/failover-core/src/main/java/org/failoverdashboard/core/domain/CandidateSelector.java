@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Ranks the standbys for promotion and selects the best eligible one. */
 public final class CandidateSelector {
+  static final String COLLATION_BLOCKER =
+      "has other collation versions than the primary, which can corrupt indexes";
+
   private CandidateSelector() {}
 
   /**
@@ -135,7 +138,17 @@ public final class CandidateSelector {
       return "is on timeline %d, the primary was on %d"
           .formatted(standbyPosition.timeline(), preFailoverTopology.timeline());
     }
-    return matchesRequestedTarget(preFailoverTopology, node) ? null : "is not the requested target";
+    if (!matchesRequestedTarget(preFailoverTopology, node)) {
+      return "is not the requested target";
+    }
+    return hasUnacceptedCollations(preFailoverTopology, node) ? COLLATION_BLOCKER : null;
+  }
+
+  private static boolean hasUnacceptedCollations(PreFailoverTopology topology, Node node) {
+    return !ManualFailoverRequest.isOverridden(topology.order(), Drawback.COLLATION_CHECK)
+        && topology.drawbacks().stream()
+            .anyMatch(
+                it -> it.node().equals(node.name()) && it.check().equals(Drawback.COLLATION_CHECK));
   }
 
   /**

@@ -10,8 +10,11 @@ import static org.failoverdashboard.core.api.OperationBlocker.SuggestedAction.SW
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.OperationBlocker;
 import org.failoverdashboard.core.api.OperationBlocker.SuggestedAction;
@@ -72,6 +75,18 @@ public final class OperationBlockers {
               LogicalSlotRules.SLOT_LOSS_RULE,
               "The consumers of these slots stop. They miss every change until their slots are"
                   + " recreated, and may need a new initial copy."),
+          Map.entry(
+              SwitchoverRules.UNLOGGED_RULE, "All rows of these unlogged tables are lost."),
+          Map.entry(
+              SwitchoverRules.UNSCANNED_RULE,
+              "If these databases have unlogged tables, all their rows are lost."),
+          Map.entry(
+              Drawback.COLLATION_CHECK,
+              "Queries can miss rows, and unique indexes can admit duplicates, until you run"
+                  + " REINDEX in each database."),
+          Map.entry(
+              SwitchoverRules.PASSWORD_RULE,
+              "Anyone who can read the server log learns the replication password."),
           Map.entry(
               SwitchoverRules.NOT_READY_RULE,
               "Clients may be unable to write after the switchover, until you fix the cause."),
@@ -149,17 +164,33 @@ public final class OperationBlockers {
       case FAIL_OVER, SWITCH_OVER, ADOPT, RELEASE, FENCE -> List.of();
       case NOTHING, WATCH, ASK_WITNESSES, REFUSE -> {
         boolean onlyVetoes = repeatsVetoes(decision);
-        OperationBlocker ruleBlocker = toBlocker(decision.rule(), decision.reason(), null);
+        Optional<OperationBlocker> collation = collationBlocker(decision);
+        OperationBlocker ruleBlocker =
+            collation
+                .filter(_ -> decision.bestCandidate().isEmpty())
+                .orElseGet(() -> toBlocker(decision.rule(), decision.reason(), null));
         Stream<OperationBlocker> vetoBlockers =
             decision.vetoes().stream()
                 .map(veto -> toBlocker(veto.guard(), veto.reason(), veto.override()));
         // The guards are irrelevant if the rule cannot be overridden.
         yield Stream.concat(
-                onlyVetoes ? Stream.empty() : Stream.of(ruleBlocker),
+                onlyVetoes
+                    ? Stream.empty()
+                    : Stream.concat(collation.stream(), Stream.of(ruleBlocker)).distinct(),
                 onlyVetoes || ruleBlocker.lift() != null ? vetoBlockers : Stream.empty())
             .toList();
       }
     };
+  }
+
+  /** Offers the excluded standby if no other is left, or if the others may lack data. */
+  private static Optional<OperationBlocker> collationBlocker(Decision decision) {
+    return decision.candidates().stream()
+        .filter(_ -> Set.of("no-candidate", DataLossEstimator.LOSS_RULE).contains(decision.rule()))
+        .filter(it -> CandidateSelector.COLLATION_BLOCKER.equals(it.blockedBy()))
+        .findFirst()
+        .map(it ->
+            toBlocker(Drawback.COLLATION_CHECK, it.node().name() + " " + it.blockedBy(), null));
   }
 
   /** Whether the rule's reason only repeats its vetoes. */

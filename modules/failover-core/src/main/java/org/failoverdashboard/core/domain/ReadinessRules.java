@@ -212,6 +212,18 @@ public final class ReadinessRules {
         : "";
   }
 
+  /** Adds the unlogged tables that this failover empties to its reason. */
+  public static Decision withEmptiedTables(Decision failover, Readiness readiness) {
+    String candidate = failover.bestCandidate().map(it -> it.node().name()).orElse("");
+    return readiness.findings().stream()
+        .filter(it -> it.check().equals(SwitchoverRules.UNLOGGED_RULE) && candidate.equals(it.node()))
+        .findFirst()
+        .map(it ->
+            failover.with(
+                failover.outcome(), failover.reason() + "; " + stripFinalPeriod(it.consequence())))
+        .orElse(failover);
+  }
+
   /** Lists the findings that would apply after this promotion, as a suffix for a reason. */
   static String describeAftermath(Node promotedNode, Readiness readiness) {
     return readiness.findings().stream()

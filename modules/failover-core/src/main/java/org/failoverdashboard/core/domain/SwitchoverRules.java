@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.failoverdashboard.core.api.DataLoss;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.Drawback;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.PromotionCandidate;
@@ -31,9 +33,23 @@ public final class SwitchoverRules {
 
   public static final String POOLER_RULE = "pooler-not-paused";
 
+  public static final String UNLOGGED_RULE = "unlogged-tables";
+  public static final String UNSCANNED_RULE = "databases-unscanned";
+  public static final String PASSWORD_RULE = "password-logged";
+
+  /** The readiness checks whose findings are vetoes with the same id. */
+  static final Set<String> OVERRIDABLE_CHECKS =
+      Set.of(
+          LogicalSlotRules.SLOT_LOSS_RULE,
+          UNLOGGED_RULE,
+          UNSCANNED_RULE,
+          Drawback.COLLATION_CHECK,
+          PASSWORD_RULE);
+
   /** The vetoes that a switchover or drill can override. */
   public static final Set<String> OVERRIDABLE_GUARDS =
-      Set.of(LogicalSlotRules.SLOT_LOSS_RULE, NOT_READY_RULE, LONG_PAUSE_RULE);
+      Stream.concat(OVERRIDABLE_CHECKS.stream(), Stream.of(NOT_READY_RULE, LONG_PAUSE_RULE))
+          .collect(Collectors.toUnmodifiableSet());
 
   private SwitchoverRules() {}
 
@@ -93,16 +109,16 @@ public final class SwitchoverRules {
       Readiness readiness,
       List<GuardVeto> vetoes,
       Collection<String> overrides) {
-    Readiness withoutSlots = readiness.without(LogicalSlotRules.SLOT_LOSS_RULE);
+    Readiness binding = readiness.without(OVERRIDABLE_CHECKS);
     List<PromotionCandidate> targets =
-        SwitchoverTargets.rankTargets(snapshot, requestedTarget, withoutSlots, Set.of());
+        SwitchoverTargets.rankTargets(snapshot, requestedTarget, binding, Set.of());
     Decision strict = choose(snapshot, requestedTarget, readiness, vetoes, List.of(), targets);
     if (!vetoes.isEmpty()) {
       return strict;
     }
     Map<Node, List<GuardVeto>> harms = new LinkedHashMap<>();
     List<PromotionCandidate> possible =
-        SwitchoverTargets.rankTargets(snapshot, requestedTarget, withoutSlots, OVERRIDABLE_GUARDS);
+        SwitchoverTargets.rankTargets(snapshot, requestedTarget, binding, OVERRIDABLE_GUARDS);
     possible.stream()
         .filter(PromotionCandidate::eligible)
         .forEach(it -> harms.put(it.node(), TargetVetoes.of(snapshot, it.node(), readiness)));
@@ -190,11 +206,14 @@ public final class SwitchoverRules {
         snapshot.cluster().policy().preserveLogicalSlots()
             ? readiness.without("logical-slot-stays")
             : readiness;
+    boolean emptiesTables =
+        overridden.stream().map(GuardVeto::guard).anyMatch(Set.of(UNLOGGED_RULE, UNSCANNED_RULE)::contains);
     return new Decision(
         "switchover-ordered",
         DecisionOutcome.SWITCH_OVER,
         target.node().name()
             + " becomes the primary; no acknowledged commit is lost"
+            + (emptiesTables ? ", except in unlogged tables" : "")
             + ReadinessRules.describeAftermath(target.node(), relevantReadiness),
         target.node().id(),
         targets,

@@ -8,7 +8,6 @@ import org.failoverdashboard.common.text.UnitFormat;
 import org.failoverdashboard.core.api.DecisionSnapshot;
 import org.failoverdashboard.core.api.GuardVeto;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.slots.LogicalSlotRules;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.Node;
 
@@ -47,10 +46,17 @@ final class TargetVetoes {
               CATCH_UP_REMEDY));
     }
     readiness.findings().stream()
-        .filter(it ->
-            it.check().equals(LogicalSlotRules.SLOT_LOSS_RULE) && target.name().equals(it.node()))
+        .filter(it -> SwitchoverRules.OVERRIDABLE_CHECKS.contains(it.check()))
+        .filter(it -> !it.check().equals(SwitchoverRules.PASSWORD_RULE))
+        .filter(it -> target.name().equals(it.node()))
         .map(ReadinessRules::toVeto)
         .forEach(vetoes::add);
+    // Every standby is repointed, and the target is after a rollback.
+    readiness.findings().stream()
+        .filter(it -> it.check().equals(SwitchoverRules.PASSWORD_RULE))
+        .findFirst()
+        .map(ReadinessRules::toVeto)
+        .ifPresent(vetoes::add);
     return vetoes;
   }
 

@@ -1,6 +1,8 @@
 package org.failoverdashboard.core.readiness;
 
 import java.util.List;
+import java.util.Optional;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,15 @@ public record HostCheck(String node, Subject subject, String peer, Status status
   /** Returns the result for a host on which no test ran. */
   public static HostCheck notRun(String node, String reason) {
     return new HostCheck(node, Subject.ACCESS, "", Status.UNVERIFIED, reason);
+  }
+
+  /** Returns whether the standby could log in to the source; empty if that was not tested. */
+  public static Optional<Status> streamingLogin(List<HostCheck> checks, Node standby, Node source) {
+    return checks.stream()
+        .filter(it -> it.subject == Subject.STREAMING_LOGIN && it.status != Status.UNVERIFIED)
+        .filter(it -> it.node.equals(standby.name()) && it.peer.equals(source.name()))
+        .map(HostCheck::status)
+        .findFirst();
   }
 
   public boolean failed(Subject... subjects) {

@@ -87,32 +87,6 @@ final class MaintenanceChecks {
                   + " because Failover Dashboard cannot terminate its slot sync worker.",
               "Update to 17.10 or 18.4, or make the Failover Dashboard role a superuser."),
           new ReadinessCheck(
-              "other-locales",
-              WORTH_KNOWING,
-              "a standby sorts text by another version of the C library than the primary",
-              StandbyFindings::collationMismatches,
-              "{node} uses glibc {name} collations, and the primary uses {value}. If"
-                  + " the sort orders differ, as across version 2.28, indexes can miss rows"
-                  + " and allow duplicates after promotion.",
-              "Run the same operating system release on all nodes, or REINDEX each"
-                  + " database after the switchover, before clients write."),
-          new ReadinessCheck(
-              "unlogged-tables",
-              WORTH_KNOWING,
-              "the primary has unlogged tables, which are not replicated",
-              context ->
-                  context
-                      .primaryFacts(Kind.UNLOGGED)
-                      .flatMap(fact ->
-                          context
-                              .standbys()
-                              .map(standby -> Hit.onServer(standby, fact.name(), fact.value()))),
-              "If {node} is promoted, the unlogged tables in these databases will be"
-                  + " empty: {name}.",
-              "Use ALTER TABLE ... SET LOGGED on tables that must survive a failover."
-                  + " This query lists the unlogged tables of a database.",
-              "SELECT oid::regclass FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r'"),
-          new ReadinessCheck(
               "prepared-transaction",
               WORTH_KNOWING,
               "the primary has prepared transactions",
@@ -143,13 +117,6 @@ final class MaintenanceChecks {
                   + " replication connections using it will fail.",
               "Change the password, also in the inventory, or extend its validity.",
               "ALTER ROLE \"{name}\" VALID UNTIL 'infinity'"),
-          new ReadinessCheck(
-              "password-logged",
-              WORTH_KNOWING,
-              "primary_conninfo contains a password, and the server logs ALTER SYSTEM",
-              ReadinessCheck.hitsOnAllServers(Kind.LOGGED_PASSWORD),
-              "{node} would write its replication password to the server log when it is repointed.",
-              "Move the password from primary_conninfo to .pgpass, or run failover setup {address}."),
           new ReadinessCheck(
               "no-fsync",
               WORTH_KNOWING,

@@ -135,6 +135,9 @@ record ReadinessCheck(
 
   /** A failover does not need the primary, so a problem there blocks only a switchover. */
   private Severity severityOf(ReadinessContext context, Hit hit) {
+    if (DataChecks.MONITOR_ONLY_IDS.contains(id) && context.acts().isMonitorOnly()) {
+      return Severity.WORTH_KNOWING;
+    }
     boolean onPrimary =
         hit.node().filter(node -> node.id().equals(context.cluster().primary())).isPresent();
     return onPrimary && severity == Severity.FORBIDS_BOTH ? Severity.FORBIDS_SWITCHOVER : severity;

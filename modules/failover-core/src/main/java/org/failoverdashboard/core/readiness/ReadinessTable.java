@@ -34,11 +34,13 @@ public final class ReadinessTable {
               PromotionChecks.CHECKS,
               WriteChecks.CHECKS,
               SwitchoverChecks.CHECKS,
+              DataChecks.CHECKS,
               ReplayChecks.CHECKS,
               ClientChecks.CHECKS,
               DependentChecks.CHECKS,
               RecoveryChecks.CHECKS,
               HostChecks.CHECKS,
+              LoginChecks.CHECKS,
               RejoinChecks.CHECKS,
               SafeguardChecks.CHECKS,
               SettingChecks.CHECKS,
@@ -138,6 +140,7 @@ public final class ReadinessTable {
     return MONITOR_ONLY_CHECK_IDS.contains(row.id())
         || row.id().startsWith(OwnershipChecks.PATRONI_ID)
         || CloudNativePgChecks.CHECKS.contains(row)
+        || DataChecks.MONITOR_ONLY_IDS.contains(row.id())
         || ClientChecks.CHECKS.contains(row)
         || DependentChecks.CHECKS.contains(row)
         || row.severity() == WORTH_KNOWING;

@@ -141,7 +141,7 @@ public record ServerInspection(
     LOST_SLOT,
     /** An unused physical slot that holds back VACUUM. */
     XMIN_SLOT,
-    /** A database with unlogged tables, and how many. */
+    /** A database in which unlogged tables have data, and their names if they could be read. */
     UNLOGGED,
     /** A logical slot's name, its database, and {@code ready} where it could be used at once. */
     LOGICAL_SLOT,
@@ -177,8 +177,10 @@ public record ServerInspection(
     CHECKS_HOST,
     /** Its {@code primary_conninfo} rejects an expired server certificate. */
     CHECKS_CERTIFICATE,
-    /** Its {@code primary_conninfo} contains a password, and a change of it would be logged. */
-    LOGGED_PASSWORD,
+    /** Its {@code primary_conninfo} contains a {@code password}, or only an {@code sslpassword}. */
+    CONNINFO_PASSWORD,
+    /** An interrupted change of {@code primary_conninfo} has left its log muted. */
+    MUTED_LOG,
     /**
      * The host and port, or {@code *}, of a password file entry; absent if the file cannot be read.
      */
@@ -199,7 +201,7 @@ public record ServerInspection(
     UNVERIFIED,
     /** A recovery command whose program is not there, and that program. */
     MISSING_PROGRAM,
-    /** The version of the C library by which it sorts text; not told where it sorts by bytes. */
+    /** The version and name of a library by which a database sorts text. */
     LOCALES,
     /** A prepared transaction's identifier and its database. */
     PREPARED,

@@ -122,19 +122,6 @@ final class StandbyFindings {
                 .map(slot -> Hit.onServer(standby, slot, "")));
   }
 
-  static Stream<Hit> collationMismatches(ReadinessContext context) {
-    String primary = context.primary().map(StandbyFindings::locales).orElse("");
-    return context
-        .standbys()
-        .filter(standby -> !primary.isEmpty() && !locales(standby).isEmpty())
-        .filter(standby -> !locales(standby).equals(primary))
-        .map(standby -> Hit.onServer(standby, locales(standby), primary));
-  }
-
-  private static String locales(ServerInspection server) {
-    return server.firstFact(Kind.LOCALES).map(Fact::name).orElse("");
-  }
-
   static Stream<Hit> findMissingLogicalSlots(ReadinessContext context, ServerInspection standby) {
     return context
         .primaryFacts(Kind.LOGICAL_SLOT)

@@ -64,7 +64,9 @@ final class FailoverStarter {
     ParallelExecutor.Pending<NodeOperations.Upstream> upstreams =
         Failover.prefetchUpstreams(
             preFailoverTopology, supervisorContext.servers(), supervisorContext.together());
-    OpenIncident open = supervisedCluster.confirmed(snapshot, decision);
+    OpenIncident open =
+        supervisedCluster.confirmed(
+            snapshot, ReadinessRules.withEmptiedTables(decision, preflightChecks.cached(cluster)));
     try {
       FailoverClaim claim =
           supervisorContext.records().claim(id, open.id(), preFailoverTopology, decision, token);

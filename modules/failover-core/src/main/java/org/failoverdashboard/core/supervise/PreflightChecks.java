@@ -54,6 +54,11 @@ public interface PreflightChecks {
   /** Queries the servers, unless that was done a moment ago. */
   Readiness checkNow(ClusterObserved observed) throws InterruptedException;
 
+  /** Like {@link #checkNow}, after a new scan for unlogged tables. */
+  default Readiness forSwitchover(ClusterObserved observed) throws InterruptedException {
+    return checkNow(observed);
+  }
+
   /**
    * Returns the result for the preview of a manual failover. The periodic checks stop while the
    * primary is down, so blocked standbys are inspected again: they may have been started or

@@ -167,9 +167,24 @@ final class Answers {
   }
 
   Answers hostCheck(String node, HostCheck.Subject subject, String peer, HostCheck.Status status) {
-    deploymentFacts =
-        deploymentFacts.withHosts(
-            new HostFacts(true, List.of(new HostCheck(node, subject, peer, status, "a detail"))));
+    List<HostCheck> checks =
+        List.of(
+            new HostCheck(node, subject, peer, status, "a detail"),
+            passedLogin("beta", "gamma"),
+            passedLogin("gamma", "beta"));
+    deploymentFacts = deploymentFacts.withHosts(new HostFacts(true, checks));
+    return this;
+  }
+
+  static HostCheck passedLogin(String standby, String source) {
+    return new HostCheck(
+        standby, HostCheck.Subject.STREAMING_LOGIN, source, HostCheck.Status.PASSED, "");
+  }
+
+  Answers withoutHostAccess(HostCheck... testedLogins) {
+    List<HostCheck> checks = new ArrayList<>(List.of(testedLogins));
+    facts.keySet().forEach(node -> checks.add(HostCheck.notRun(node, "no host access is set up")));
+    deploymentFacts = deploymentFacts.withHosts(new HostFacts(false, checks));
     return this;
   }
 
@@ -294,7 +309,11 @@ final class Answers {
                 sessions.getOrDefault(name, List.of()),
                 !missingPrivileges.contains("watch"),
                 hbaEntries.get(name)))
-        : new ServerInspection(cluster.node(name), refusal, List.of(), List.of());
+        : new ServerInspection(
+            cluster.node(name),
+            refusal,
+            List.of(),
+            facts(name).stream().filter(it -> it.kind() == Kind.LOCALES).toList());
   }
 
   private ServerConfiguration configuration(String node) {
@@ -318,6 +337,7 @@ final class Answers {
     return List.of(
             "promote",
             "reload",
+            "set-log-min-messages",
             "set-primary-conninfo",
             "set-primary-slot-name",
             "end-sessions",

@@ -102,7 +102,15 @@ class ReadinessTableTest {
         new Case(it -> it.hostFails(HostCheck.Subject.FILES, ""), "host-files beta"),
         new Case(it -> it.hostFails(HostCheck.Subject.REJOIN, "gamma"), "host-rejoin beta"),
         new Case(
-            it -> it.addFact("beta", Kind.LOGGED_PASSWORD, "", "", ""), "password-logged beta"),
+            it ->
+                it.addFact("beta", Kind.CONNINFO_PASSWORD, "password", "", "")
+                    .lacksPrivileges("set-log-min-messages"),
+            "password-logged beta"),
+        new Case(
+            it -> it.addFact("alpha", Kind.UNVERIFIED, "unlogged-tables", "denied", ""),
+            "databases-unscanned beta",
+            "databases-unscanned gamma"),
+        new Case(it -> it.withoutHostAccess(), "login-untested"),
         new Case(it -> it.hostFails(HostCheck.Subject.REWIND_LOGIN, "gamma"), "rewind-login beta"),
         new Case(
             it -> it.hostFails(HostCheck.Subject.REPLICATION_LOGIN, "gamma"),
@@ -299,7 +307,7 @@ class ReadinessTableTest {
                     .set("gamma", "primary_slot_name", "standby"),
             "shared-slot gamma"),
         new Case(
-            it -> it.addFact("alpha", Kind.UNLOGGED, "shop", "2", ""),
+            it -> it.addFact("alpha", Kind.UNLOGGED, "shop", "public.baskets", ""),
             "unlogged-tables beta",
             "unlogged-tables gamma"),
         new Case(

@@ -67,7 +67,6 @@ class HardenedServerIT extends DedicatedLab {
           SELECT ON pg_hba_file_rules                          | failover_watch | hba-invalid        | true
           EXECUTE ON FUNCTION pg_hba_file_rules()              | failover_watch | standby-refused    | true
           ALTER SYSTEM ON PARAMETER primary_slot_name          | failover_act   | alter-system-fails | true
-          CONNECT ON DATABASE app                              | public         | unlogged-tables    | true
           SELECT ON pg_file_settings                           | failover_watch | settings-differ    | false
           pg_read_all_stats                                    | pg_monitor     | clients-refused    | false
           pg_monitor                                           | failover_watch | wal-gone           | false
@@ -98,7 +97,8 @@ class HardenedServerIT extends DedicatedLab {
   }
 
   @Test
-  void databaseThatPgHbaRejectsIsNamed() throws IOException {
+  void databaseThatPgHbaRejectsIsNamedOnlyWithoutTheScanFunction() throws IOException {
+    String function = "execute on function failover_act.unlogged_databases()";
     Path file = lab.primary().server().dataDirectory().resolve("pg_hba.conf");
     String rules = Files.readString(file);
     Files.writeString(
@@ -107,11 +107,13 @@ class HardenedServerIT extends DedicatedLab {
             + rules);
     execute("select pg_reload_conf()");
     try {
+      assertThat(unverified()).isEmpty();
+      execute("revoke " + function + " from failover_act");
       assertThat(awaitUnverified("unlogged-tables").consequence())
           .contains(lab.primary().name(), "pg_hba.conf", "\"app\"");
     } finally {
       Files.writeString(file, rules);
-      execute("select pg_reload_conf()");
+      execute("select pg_reload_conf()", "grant " + function + " to failover_act");
     }
     awaitEveryServerCheck();
   }

@@ -100,7 +100,7 @@ public final class OperationRunner {
     if (missedOnlyAProbe(observed.observations())) {
       return; // The operation stays pending.
     }
-    Readiness readiness = preflightChecks.checkNow(observed);
+    Readiness readiness = preflightChecks.forSwitchover(observed);
     long token = supervisorContext.leadership().token();
     DecisionSnapshot snapshot = snapshotFactory.snapshot(observed);
     Decision decision = decide(operation, snapshot, readiness);

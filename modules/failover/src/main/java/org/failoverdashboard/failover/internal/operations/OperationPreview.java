@@ -179,7 +179,7 @@ public record OperationPreview(
     try {
       return switch (request.kind()) {
         case FAILOVER -> preflightChecks.forManualFailover(observed);
-        default -> preflightChecks.checkNow(observed);
+        default -> preflightChecks.forSwitchover(observed);
       };
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

@@ -61,6 +61,7 @@ import org.failoverdashboard.failover.internal.servers.VirtualThreadExecutor;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.MonitoringService;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.monitoring.api.views.ReplayBacklog;
@@ -92,7 +93,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   /** The maximum age of ownership information when servers are changed. */
   static final Duration MAX_RESULT_AGE = Duration.ofMinutes(1);
 
-  /** ALTER SYSTEM is tested on every second check, because it writes to the disk. */
+  /** ALTER SYSTEM and logins are tested on every second check, because they cost more. */
   private static final Duration ALTER_SYSTEM_INTERVAL = Duration.ofSeconds(50);
 
   /**
@@ -147,6 +148,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   private final HostMonitor hosts;
   private final ServerInspector inspector;
+  private final ReplicationLoginCheck logins;
   private final WalRetentionWriter walRetention;
   private final MonitoringService monitoring;
   private final Function<ClusterObserved, DecisionSnapshot> snapshotProvider;
@@ -212,6 +214,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     this.changeListener = changeListener;
     this.threads = threads;
     this.parallelExecutor = new VirtualThreadExecutor(threads);
+    this.logins = new ReplicationLoginCheck(connections, parallelExecutor, time);
     this.time = time;
   }
 
@@ -330,7 +333,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
             .equals(checkedProblems.getOrDefault(clusterId(observed), List.of()))
         || !archiveGaps.apply(clusterId(observed)).equals(checkedGaps.get(clusterId(observed)))
         || !safeguards.apply(clusterId(observed)).equals(checkedSafeguards.get(clusterId(observed)))
-        || !hosts.facts(observed.observations()).equals(checkedHosts.get(clusterId(observed)))
+        || !hostFacts(observed).equals(checkedHosts.get(clusterId(observed)))
         || !dependents
             .apply(clusterId(observed))
             .hasSameFindings(
@@ -342,6 +345,10 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         || hasNodeReturned(observed)
         || !before.problems().equals(RecoveryChecks.observedProblems(observed.observations()))
         || (isHealthy(observed) && !before.whole());
+  }
+
+  private HostFacts hostFacts(ClusterObserved observed) {
+    return logins.addTo(hosts.facts(observed.observations()), observed.observations());
   }
 
   private boolean hasNodeReturned(ClusterObserved observed) {
@@ -395,10 +402,11 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   }
 
   /**
-   * Applies the WAL retention and tests ALTER SYSTEM while the cluster is idle. Returns whether the
-   * findings may have changed. Runs after the checks, so that no operation waits for it.
+   * Maintains settings, and tests ALTER SYSTEM and logins, while the cluster is idle. Returns whether
+   * the findings may have changed. Runs after the checks, so that no operation waits for it.
    */
-  private boolean maintainSettings(ClusterObserved checkedCluster, Duration maxAge) {
+  private boolean maintainSettings(ClusterObserved checkedCluster, Duration maxAge)
+      throws InterruptedException {
     ClusterObserved observed = monitoring.cluster(clusterId(checkedCluster)).orElse(checkedCluster);
     boolean clusterIdle =
         observed.diagnosis().kind().acceptsWrites()
@@ -413,7 +421,16 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
         leadership.leading()
             && !isSingleNode(observed)
             && walRetention.apply(observed.observations().cluster(), servers);
-    return inspector.testAlterSystem(servers, maxAge) || settingsChanged;
+    if (leadership.leading()) {
+      inspector.unmuteLogs(servers);
+    }
+    boolean loginsChanged =
+        logins.runIfDue(
+            observed.observations().cluster(),
+            servers,
+            hosts.facts(observed.observations()),
+            maxAge);
+    return inspector.testAlterSystem(servers, maxAge) || settingsChanged || loginsChanged;
   }
 
   @Override
@@ -515,7 +532,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
       // An unreachable host takes seconds, in which the cluster may have changed.
       observed = monitoring.cluster(cluster).orElse(observed);
     }
-    Readiness readiness = checkNow(observed);
+    Readiness readiness = includeHosts ? forSwitchover(observed) : checkNow(observed);
     return Optional.of(maintainSettings(observed, FRESH_RESULT_AGE) ? check(observed) : readiness);
   }
 
@@ -531,6 +548,27 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     } finally {
       lock.unlock();
     }
+  }
+
+  @Override
+  public Readiness forSwitchover(ClusterObserved observed) throws InterruptedException {
+    Node primary =
+        observed
+            .observations()
+            .primary()
+            .filter(it -> it.current().isPresent())
+            .map(NodeObservations::node)
+            .orElse(null);
+    if (primary == null) {
+      return checkNow(observed);
+    }
+    List<ServerInspection.Fact> scanned = inspector.scanUnloggedTables(primary, observed);
+    List<ServerInspection.Fact> checked =
+        lastInspections(clusterId(observed)).stream()
+            .flatMap(server -> server.facts().stream())
+            .filter(UnloggedTableFinder::isResult)
+            .toList();
+    return scanned.equals(checked) ? checkNow(observed) : check(observed);
   }
 
   @Override
@@ -576,7 +614,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     OwnershipResolver currentOwnership = ownership(cluster, inspection, UnaryOperator.identity());
     return ReadinessTable.of(
             snapshotProvider.apply(observed),
-            deploymentFacts.get().withHosts(hosts.facts(observed.observations())),
+            deploymentFacts.get().withHosts(hostFacts(observed)),
             currentOwnership,
             time.now())
         .afterPrimaryFailure();
@@ -641,7 +679,7 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     List<ArchiveGap> gaps = archiveGaps.apply(cluster.id());
     ClusterDependents remembered = dependents.apply(cluster.id());
     Set<Safeguard> expected = safeguards.apply(cluster.id());
-    HostFacts hostFacts = hosts.facts(observed.observations());
+    HostFacts hostFacts = hostFacts(observed);
     List<ReplayBacklog> backlogs =
         ReplayBacklog.of(
             nodeViews.apply(cluster), checkedBacklogs.getOrDefault(cluster.id(), List.of()));

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.failoverdashboard.common.postgres.ConnectionString;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
+import org.failoverdashboard.common.postgres.MutedReload;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.core.archive.ArchiverState;
 import org.failoverdashboard.core.dependents.ClientAccess;
@@ -204,11 +205,15 @@ final class ReadinessQueries {
     QUERIES_BY_KIND.put(
         Kind.LOCALES,
         """
-        select pg_collation_actual_version(oid), '', '' from pg_collation
+        (select pg_collation_actual_version(oid), 'glibc', '' from pg_collation
         where collprovider = 'c' and collcollate !~* '^(C|POSIX)([.]|$)'
           and exists (select from pg_database d where datcollate !~* '^(C|POSIX)([.]|$)'
             and coalesce(to_jsonb(d) ->> 'datlocprovider', 'c') = 'c')
-        limit 1
+        limit 1)
+        union all
+        select pg_collation_actual_version(oid), 'ICU', '' from pg_collation
+        where collname = 'und-x-icu'
+          and exists (select from pg_database d where to_jsonb(d) ->> 'datlocprovider' = 'i')
         """);
     // What a standby copied from its primary is dropped there: slot.c, ReplicationSlotDrop.
     QUERIES_BY_KIND.put(
@@ -264,13 +269,6 @@ final class ReadinessQueries {
         Kind.PREPARED,
         "select replace(gid, '''', ''''''), database::text, '' from pg_prepared_xacts");
     QUERIES_BY_KIND.put(
-        Kind.LOGGED_PASSWORD,
-        """
-        select '', '', '' from pg_settings
-        where name = 'primary_conninfo' and setting ~ '(^|[ ?&])password *=|://[^/@]*:[^/@]*@'
-          and (current_setting('log_statement') <> 'none' or current_setting('log_min_duration_statement') = '0')
-        """);
-    QUERIES_BY_KIND.put(
         Kind.PASSWORD_END,
         """
         select rolname::text, rolvaliduntil::date::text, '' from pg_roles
@@ -309,8 +307,13 @@ final class ReadinessQueries {
       select 'WAL_KEEP_ENTRY', (array_agg(setting order by seqno desc))[1],
         substring(sourcefile from '/postgresql[.](auto)[.]conf$'), ''
       from entries where lower(name) = 'wal_keep_size' group by 3
+      union all
+      select 'MUTED_LOG', '', '', '' from entries where name = 'log_min_messages' and setting = '%s'
       """
-          .formatted(FileSettingsSql.LOCATION_SQL, FileSettingsSql.BLOCKS_RELOAD_CONDITION);
+          .formatted(
+              FileSettingsSql.LOCATION_SQL,
+              FileSettingsSql.BLOCKS_RELOAD_CONDITION,
+              MutedReload.MUTED_LEVEL);
 
   private static final String OLDEST_WAL_SQL =
       """
@@ -529,6 +532,10 @@ final class ReadinessQueries {
     for (Fact upstreamFact : upstreamFacts) {
       try {
         ConnectionString conninfo = ConnectionString.parse(upstreamFact.value());
+        if (conninfo.hasPassword()) {
+          String keyword = conninfo.value("password").isPresent() ? "password" : "sslpassword";
+          facts.add(new Fact(Kind.CONNINFO_PASSWORD, keyword, "", ""));
+        }
         if (conninfo.checksCertificate()) {
           facts.add(new Fact(Kind.CHECKS_CERTIFICATE, "", "", ""));
         }

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.failoverdashboard.common.postgres.MutedReload;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.readiness.ServerInspection;
@@ -55,6 +56,10 @@ final class ServerInspector {
   private final UnloggedTableFinder unlogged;
   private final AlterSystemCheck alterSystemCheck;
   private final Time time;
+
+  /** What a failover must still know once a server no longer responds. */
+  private final Map<NodeId, List<Fact>> lastDataFacts = new ConcurrentHashMap<>();
+
   private final Map<NodeId, Certificate> certificates = new ConcurrentHashMap<>();
 
   ServerInspector(
@@ -118,6 +123,24 @@ final class ServerInspector {
     return changed;
   }
 
+  /** Scans the primary for unlogged tables. Later inspections include the result. */
+  List<Fact> scanUnloggedTables(Node primary, ClusterObserved observed) {
+    return unlogged.currentFacts(primary, () -> isUnavailable(primary, observed));
+  }
+
+  /** Uses the control connection, so that it cannot overtake a repoint that is still running. */
+  void unmuteLogs(List<ServerInspection> servers) {
+    for (ServerInspection server : servers) {
+      try {
+        if (server.all(Kind.MUTED_LOG).findAny().isPresent()) {
+          connections.with(server.node(), QUERY_TIMEOUT, MutedReload::unmute);
+        }
+      } catch (SQLException _) {
+        // The next check retries, and reports a server on which ALTER SYSTEM fails.
+      }
+    }
+  }
+
   /** Returns the nodes that do not respond to monitoring. */
   static Set<NodeId> unavailableNodes(ClusterObserved observed) {
     return observed.observations().nodes().stream()
@@ -144,6 +167,12 @@ final class ServerInspector {
       String access = inspection.all(Kind.DATABASE).map(Fact::more).findFirst().orElse("");
       List<Fact> unloggedTables =
           inspection.inRecovery() ? List.of() : unlogged.cachedFacts(node, access);
+      lastDataFacts.put(
+          node.id(),
+          Stream.concat(
+                  inspection.all(Kind.LOCALES),
+                  unloggedTables.stream().filter(it -> it.kind() == Kind.UNLOGGED))
+              .toList());
       return inspection
           .and(certificateFacts(node))
           .and(unloggedTables)
@@ -175,9 +204,12 @@ final class ServerInspector {
     }
   }
 
-  private static ServerInspection failedInspection(Node node, String sqlState, String message) {
+  private ServerInspection failedInspection(Node node, String sqlState, String message) {
     return new ServerInspection(
-        node, new ServerInspection.Refusal(sqlState, message), List.of(), List.of());
+        node,
+        new ServerInspection.Refusal(sqlState, message),
+        List.of(),
+        lastDataFacts.getOrDefault(node.id(), List.of()));
   }
 
   /** Asked now and then: certificates last for months. */

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.failoverdashboard.common.postgres.ConnectionString;
+import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.dependents.HbaEntry;
 import org.failoverdashboard.core.readiness.ServerInspection;
@@ -29,7 +30,6 @@ import org.failoverdashboard.core.readiness.ServerInspection.Fact;
 import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.failover.internal.LabServers;
-import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
@@ -247,18 +247,56 @@ final class ReadinessQueriesIT {
   }
 
   @Test
-  void unloggedTablesAreFoundInEveryDatabase() throws Exception {
-    execute(primary, "create database shop");
-    try (Connection shopConnection = primary.server().connect("shop")) {
-      shopConnection.createStatement().execute("create unlogged table baskets ()");
+  void unloggedTablesWithDataAreFoundInEveryDatabase() throws Exception {
+    execute(
+        primary,
+        "create database shop",
+        "create database closed",
+        "revoke connect on database closed from public",
+        "set allow_in_place_tablespaces = on",
+        "create tablespace fast location ''");
+    executeIn("shop", "create unlogged table baskets (id serial primary key, note text)");
+    executeIn("closed", "create unlogged table cache (id int) tablespace fast");
+    assertThat(scanUnloggedTables("actor", "a")).isEmpty();
+
+    executeIn("shop", "insert into baskets default values");
+    executeIn("closed", "insert into cache values (1)");
+    Fact baskets = new Fact(Kind.UNLOGGED, "shop", "baskets", "");
+
+    assertThat(scanUnloggedTables("actor", "a"))
+        .containsExactly(new Fact(Kind.UNLOGGED, "closed", "", ""), baskets);
+    assertThat(scanUnloggedTables(cluster.observer().user(), cluster.observer().password()))
+        .containsExactly(new Fact(Kind.UNLOGGED, "closed", "cache", ""), baskets);
+    assertThat(scanUnloggedTables("watcher", "w"))
+        .containsExactly(
+            baskets,
+            Fact.unverified(
+                "unlogged-tables",
+                "the role may not connect to every database",
+                "GRANT CONNECT ON DATABASE closed TO watcher"));
+  }
+
+  @Test
+  void reportsIcuVersionOnceDatabaseSortsByIt() throws SQLException {
+    assertThat(facts(inspect(primary, "watcher", "w"), Kind.LOCALES))
+        .noneMatch(it -> it.value().equals("ICU"));
+
+    execute(primary, "create database icu template template0 locale_provider icu icu_locale 'en'");
+
+    assertThat(facts(inspect(primary, "watcher", "w"), Kind.LOCALES))
+        .anyMatch(it -> it.value().equals("ICU") && it.name().matches("[0-9.]+"));
+  }
+
+  private static void executeIn(String database, String statement) throws SQLException {
+    try (Connection connection = primary.server().connect(database)) {
+      Sql.execute(connection, statement);
     }
-    try (LabServers.Connections connections = new LabServers.Connections("actor", "a")) {
-      UnloggedTableFinder tables =
-          new UnloggedTableFinder(connections, Thread::new, new SystemTime());
-      Eventually.holds(
-          "the unlogged table", () -> !tables.cachedFacts(node(primary), "").isEmpty());
-      assertThat(tables.cachedFacts(node(primary), ""))
-          .containsExactly(new Fact(Kind.UNLOGGED, "shop", "1", ""));
+  }
+
+  private static List<Fact> scanUnloggedTables(String user, String password) throws SQLException {
+    try (LabServers.Connections connections = new LabServers.Connections(user, password)) {
+      return new UnloggedTableFinder(connections, Thread::new, new SystemTime())
+          .currentFacts(node(primary), () -> false);
     }
   }
 
