@@ -101,24 +101,19 @@ $unlogged_databases$;
 
 -- Tests a standby's replication login to another node without interrupting its stream. It runs the server's psql, which
 -- only connects. The setting failover_dashboard.login holds a connection service file, and afterward the result. The file
--- reaches psql as input, never the shell or the process list.
-CREATE OR REPLACE FUNCTION failover_act.test_login() RETURNS void
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $test_login$
-DECLARE
-  psql text := (SELECT setting || '/psql' FROM pg_config WHERE name = 'BINDIR');
-BEGIN
-  IF NOT pg_is_in_recovery() OR (pg_stat_file(psql, true)).size IS NULL THEN
-    PERFORM set_config('failover_dashboard.login', 'untested', false);
-    RETURN;
-  END IF;
-  EXECUTE format('COPY (SELECT unnest(string_to_array(current_setting(%L), chr(10)))) TO PROGRAM %L
-      (FORMAT csv, DELIMITER %L, QUOTE %L)',
-    'failover_dashboard.login',
-    format('PGSERVICEFILE=/dev/stdin "%s" -Xw -f /dev/null "service=test replication=true"', psql), chr(1), chr(2));
-  PERFORM set_config('failover_dashboard.login', 'passed', false);
-EXCEPTION WHEN external_routine_exception THEN
-  PERFORM set_config('failover_dashboard.login', 'failed', false);
-END $test_login$;
+-- reaches psql as input, never a command line. A failed login raises an error.
+CREATE OR REPLACE FUNCTION failover_act.test_login() RETURNS text
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $test_login$
+  COPY (
+    SELECT unnest((setting || '/psql') || string_to_array(current_setting('failover_dashboard.login'), chr(10)))
+    FROM pg_config WHERE name = 'BINDIR' AND pg_is_in_recovery()
+  ) TO PROGRAM 'read -r psql; [ -e "$psql" ] || exec cat >/dev/null
+    PGSERVICEFILE=/dev/stdin "$psql" -Xw -f /dev/null "service=test replication=true"'
+  (FORMAT csv, DELIMITER E'\001', QUOTE E'\002');
+  SELECT set_config('failover_dashboard.login', CASE WHEN pg_is_in_recovery()
+    AND (pg_stat_file(setting || '/psql', true)).size IS NOT NULL THEN 'passed' ELSE 'untested' END, false)
+  FROM pg_config WHERE name = 'BINDIR'
+$test_login$;
 REVOKE ALL ON FUNCTION failover_act.unlogged_databases(), failover_act.test_login() FROM PUBLIC;
 GRANT EXECUTE ON FUNCTION failover_act.unlogged_databases(), failover_act.test_login() TO failover_act;
 

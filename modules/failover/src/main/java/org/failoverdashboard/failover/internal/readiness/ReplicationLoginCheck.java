@@ -42,6 +42,7 @@ final class ReplicationLoginCheck {
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(20);
   private static final Duration MAX_AGE = Duration.ofMinutes(15);
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(8);
+  private static final String PROGRAM_FAILED_SQLSTATE = "38000";
 
   /** As a WAL receiver connects, but under a name that cannot confirm commits. */
   private static final Map<String, String> TEST_OPTIONS =
@@ -153,9 +154,8 @@ final class ReplicationLoginCheck {
   }
 
   /** Lets the connected standby log in to the source. */
-  static Status test(Connection standby, HostPort source) throws SQLException {
-    Optional<String> testSql =
-        RolesFunctions.callOrBody(standby, "test_login", body -> "do " + Sql.literal(body));
+  private static Status test(Connection standby, HostPort source) throws SQLException {
+    Optional<String> testSql = RolesFunctions.callOrBody(standby, "test_login");
     if (testSql.isEmpty()) {
       return Status.UNVERIFIED;
     }
@@ -172,11 +172,16 @@ final class ReplicationLoginCheck {
         standby,
         "select set_config('failover_dashboard.login', ?, false)",
         upstream.withStandby(source).formatAsService("test", TEST_OPTIONS));
-    Sql.execute(standby, testSql.get());
-    return switch (NodeSql.text(standby, "show failover_dashboard.login")) {
-      case "passed" -> Status.PASSED;
-      case "failed" -> Status.FAILED;
-      default -> Status.UNVERIFIED;
-    };
+    try {
+      Sql.execute(standby, testSql.get());
+    } catch (SQLException failure) {
+      if (!PROGRAM_FAILED_SQLSTATE.equals(failure.getSQLState())) {
+        throw failure;
+      }
+      return Status.FAILED;
+    }
+    return NodeSql.text(standby, "show failover_dashboard.login").equals("passed")
+        ? Status.PASSED
+        : Status.UNVERIFIED;
   }
 }

@@ -3,7 +3,6 @@ package org.failoverdashboard.failover.internal.readiness;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
 import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
@@ -12,21 +11,14 @@ import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
 final class RolesFunctions {
   private RolesFunctions() {}
 
-  /**
-   * Returns the SQL with which this session can run the function; empty if it cannot.
-   *
-   * @param inline turns the function's body into a statement for a superuser
-   */
-  static Optional<String> callOrBody(
-      Connection connection, String function, UnaryOperator<String> inline)
-      throws SQLException {
+  /** Returns the SQL with which this session can run the function; empty if it cannot. */
+  static Optional<String> callOrBody(Connection connection, String function) throws SQLException {
     return Sql.one(
         connection,
         "select current_setting('is_superuser')::bool, " + PrivilegeQueries.canCallSql(function),
         row -> {
           if (row.getBoolean(1)) {
-            String body = NodeSetupScript.ROLES_SQL.split("\\$" + function + "\\$", -1)[1];
-            return Optional.of(inline.apply(body));
+            return Optional.of(NodeSetupScript.ROLES_SQL.split("\\$" + function + "\\$", -1)[1]);
           }
           return row.getBoolean(2) ? Optional.of("select failover_act." + function + "()") : Optional.empty();
         });

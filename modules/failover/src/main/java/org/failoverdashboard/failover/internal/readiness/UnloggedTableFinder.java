@@ -165,7 +165,7 @@ final class UnloggedTableFinder {
 
   private static List<Database> listDatabases(Connection connection) throws SQLException {
     String filter =
-        RolesFunctions.callOrBody(connection, "unlogged_databases", body -> body)
+        RolesFunctions.callOrBody(connection, "unlogged_databases")
             .map(query -> "and oid in (" + query + ")")
             .orElse("");
     return Sql.list(

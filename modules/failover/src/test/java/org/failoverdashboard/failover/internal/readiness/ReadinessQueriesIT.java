@@ -54,6 +54,7 @@ final class ReadinessQueriesIT {
   private static final Map<String, String> SETTINGS =
       Map.of(
           "wal_level", "logical",
+          "allow_in_place_tablespaces", "on",
           "wal_keep_size", "0",
           "max_connections", "40",
           "reserved_connections", "5");
@@ -253,7 +254,6 @@ final class ReadinessQueriesIT {
         "create database shop",
         "create database closed",
         "revoke connect on database closed from public",
-        "set allow_in_place_tablespaces = on",
         "create tablespace fast location ''");
     executeIn("shop", "create unlogged table baskets (id serial primary key, note text)");
     executeIn("closed", "create unlogged table cache (id int) tablespace fast");
