@@ -44,10 +44,8 @@ BEGIN
 
   IF to_regrole('failover_act') IS NULL AND to_regprocedure('failover_act.unblock_replay()') IS NOT NULL THEN
     BEGIN
-      DROP FUNCTION failover_act.unblock_replay();
-      IF to_regprocedure('failover_act.require_wal_space(bigint)') IS NOT NULL THEN
-        DROP FUNCTION failover_act.archive_wal(text[], boolean), failover_act.require_wal_space(bigint);
-      END IF;
+      DROP FUNCTION IF EXISTS failover_act.unblock_replay(), failover_act.unlogged_databases(), failover_act.test_login(),
+        failover_act.archive_wal(text[], boolean), failover_act.require_wal_space(bigint);
       DROP SCHEMA failover_act;
       report := report || 'change: Drop the schema failover_act'::text;
     EXCEPTION WHEN dependent_objects_still_exist THEN

@@ -36,7 +36,9 @@ public final class PrivilegeQueries {
   /** The privilege to terminate superuser sessions, which only superusers have. */
   public static final String END_SUPERUSER_SESSIONS = "end-sessions-of-superusers";
 
-  /** Whether the user can call {@code failover_act.unblock_replay()} of roles.sql. */
+  /** The privilege to change a {@code primary_conninfo} without logging its password. */
+  public static final String MUTE_LOG = "set-log-min-messages";
+
   public static final String CAN_UNBLOCK_REPLAY_SQL = canCall("unblock_replay");
 
   /** The id prefix of privileges to change a parameter. */
@@ -125,7 +127,13 @@ public final class PrivilegeQueries {
           settingPrivilege("synchronous_commit", "to block commits on a fenced primary"),
           settingPrivilege(
               "wal_receiver_timeout",
-              "to make standbys request a reply from an unresponsive primary"));
+              "to make standbys request a reply from an unresponsive primary"),
+          new PrivilegeDefinition(
+              MUTE_LOG,
+              "has_parameter_privilege('log_min_messages', 'set')"
+                  + " and has_parameter_privilege('log_min_messages', 'alter system')",
+              "to keep a password in primary_conninfo out of the server log",
+              "GRANT SET, ALTER SYSTEM ON PARAMETER log_min_messages TO %s"));
 
   private PrivilegeQueries() {}
 
