@@ -205,7 +205,8 @@ class HaproxyAgentTest {
     NodeView standby = behind(NodeState.DISCONNECTED, 500);
     NodeView lost = Clusters.node(1, "primary", NodeState.DOWN, 1_000, null, null);
 
-    assertThat(readReplies(120, second -> ordersCluster(3, second < 100 ? lost : primary(), standby)))
+    assertThat(
+            readReplies(120, second -> ordersCluster(3, second < 100 ? lost : primary(), standby)))
         .containsOnly("drain");
   }
 
@@ -268,6 +269,7 @@ class HaproxyAgentTest {
           }
         };
     return new AgentReplies(live, _ -> Optional.empty(), stalls)
-        .replyTo(request.isEmpty() ? "" : NODE_PATH_PREFIX + request, (_, token) -> tokens.add(token));
+        .replyTo(
+            request.isEmpty() ? "" : NODE_PATH_PREFIX + request, (_, token) -> tokens.add(token));
   }
 }

@@ -195,7 +195,9 @@ final class HaproxyRestartIT {
     assumeTrue(System.getProperty("user.name").equals("root"), "ss --kill needs root");
     startWithHelpers(listen(PortAllocator.shared().next(), this::agentReply));
     Process resets =
-        shell("exec bash %s/reset-clients.sh %s/haproxy.cfg".formatted(TestHaproxy.HELPERS, directory))
+        shell(
+                "exec bash %s/reset-clients.sh %s/haproxy.cfg"
+                    .formatted(TestHaproxy.HELPERS, directory))
             .start();
     try (Socket writer = openSession(5432, "billing-2")) {
       FutureTask<Void> copy =
@@ -304,7 +306,8 @@ final class HaproxyRestartIT {
     BufferedReader reader =
         new BufferedReader(
             new InputStreamReader(connection.getInputStream(), StandardCharsets.US_ASCII));
-    String request = String.valueOf(reader.readLine()).replace("/lb/v1/clusters/billing/nodes/", "");
+    String request =
+        String.valueOf(reader.readLine()).replace("/lb/v1/clusters/billing/nodes/", "");
     if (request.equals("billing-1/replica ready")) {
       return readReply + "\n";
     }

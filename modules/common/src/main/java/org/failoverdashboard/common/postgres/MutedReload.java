@@ -40,7 +40,9 @@ public final class MutedReload {
 
   private MutedReload() {}
 
-  /** Writes and reloads the setting. Returns false and changes nothing if a privilege is missing. */
+  /**
+   * Writes and reloads the setting. Returns false and changes nothing if a privilege is missing.
+   */
   public static boolean setPrimaryConninfo(Connection server, String conninfo) throws SQLException {
     try {
       String level = muteSession(server);
@@ -63,8 +65,7 @@ public final class MutedReload {
 
   /** Turns the log on again after an interrupted change. Returns whether it was muted. */
   public static boolean unmute(Connection server) throws SQLException {
-    boolean muted =
-        Sql.one(server, STORED_LEVEL_SQL, row -> MUTED_LEVEL.equals(row.getString(1)));
+    boolean muted = Sql.one(server, STORED_LEVEL_SQL, row -> MUTED_LEVEL.equals(row.getString(1)));
     if (muted) {
       restoreLevel(server, null);
     }

@@ -75,8 +75,7 @@ public final class OperationBlockers {
               LogicalSlotRules.SLOT_LOSS_RULE,
               "The consumers of these slots stop. They miss every change until their slots are"
                   + " recreated, and may need a new initial copy."),
-          Map.entry(
-              SwitchoverRules.UNLOGGED_RULE, "All rows of these unlogged tables are lost."),
+          Map.entry(SwitchoverRules.UNLOGGED_RULE, "All rows of these unlogged tables are lost."),
           Map.entry(
               SwitchoverRules.UNSCANNED_RULE,
               "If these databases have unlogged tables, all their rows are lost."),

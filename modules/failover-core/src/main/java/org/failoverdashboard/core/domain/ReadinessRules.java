@@ -216,7 +216,8 @@ public final class ReadinessRules {
   public static Decision withEmptiedTables(Decision failover, Readiness readiness) {
     String candidate = failover.bestCandidate().map(it -> it.node().name()).orElse("");
     return readiness.findings().stream()
-        .filter(it -> it.check().equals(SwitchoverRules.UNLOGGED_RULE) && candidate.equals(it.node()))
+        .filter(
+            it -> it.check().equals(SwitchoverRules.UNLOGGED_RULE) && candidate.equals(it.node()))
         .findFirst()
         .map(it ->
             failover.with(

@@ -207,7 +207,9 @@ public final class SwitchoverRules {
             ? readiness.without("logical-slot-stays")
             : readiness;
     boolean emptiesTables =
-        overridden.stream().map(GuardVeto::guard).anyMatch(Set.of(UNLOGGED_RULE, UNSCANNED_RULE)::contains);
+        overridden.stream()
+            .map(GuardVeto::guard)
+            .anyMatch(Set.of(UNLOGGED_RULE, UNSCANNED_RULE)::contains);
     return new Decision(
         "switchover-ordered",
         DecisionOutcome.SWITCH_OVER,

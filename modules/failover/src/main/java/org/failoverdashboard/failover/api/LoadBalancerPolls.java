@@ -208,7 +208,9 @@ public final class LoadBalancerPolls {
   /** Drops the series of a dismissed client without a token, which would list it again. */
   private Map<SeriesKey, Series> seriesOf(String cluster) {
     Map<SeriesKey, Series> polls = withoutExpired(counted.get(cluster));
-    polls.entrySet().removeIf(it -> !counts(cluster, it.getKey().client(), it.getValue().hasToken()));
+    polls
+        .entrySet()
+        .removeIf(it -> !counts(cluster, it.getKey().client(), it.getValue().hasToken()));
     return polls;
   }
 
@@ -236,7 +238,8 @@ public final class LoadBalancerPolls {
             .distinct()
             .filter(client -> !counts(cluster.name(), client, false))
             .limit(MAX_LISTED)
-            .map(client -> new ClientProblem(ClientProblem.Cause.LOAD_BALANCER_IGNORED, client, ""));
+            .map(
+                client -> new ClientProblem(ClientProblem.Cause.LOAD_BALANCER_IGNORED, client, ""));
     List<ClientProblem> missing = complete ? missingNodes(cluster) : List.of();
     return Stream.of(missing.stream(), unknownNodes, ignoredClients).flatMap(it -> it).toList();
   }

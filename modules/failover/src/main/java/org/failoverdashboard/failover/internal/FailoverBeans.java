@@ -90,7 +90,10 @@ final class FailoverBeans {
       Inventory inventory, DependentStore dependents, Time time) {
     return new LoadBalancerPolls(
         name ->
-            inventory.cluster(name).map(it -> dependents.of(it.id())).orElse(ClusterDependents.NONE),
+            inventory
+                .cluster(name)
+                .map(it -> dependents.of(it.id()))
+                .orElse(ClusterDependents.NONE),
         time);
   }
 

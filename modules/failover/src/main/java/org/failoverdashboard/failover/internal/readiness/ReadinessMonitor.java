@@ -405,8 +405,9 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   }
 
   /**
-   * Maintains settings, and tests ALTER SYSTEM and logins, while the cluster is idle. Returns whether
-   * the findings may have changed. Runs after the checks, so that no operation waits for it.
+   * Maintains settings, and tests ALTER SYSTEM and logins, while the cluster is idle. Returns
+   * whether the findings may have changed. Runs after the checks, so that no operation waits for
+   * it.
    */
   private boolean maintainSettings(ClusterObserved checkedCluster, Duration maxAge)
       throws InterruptedException {

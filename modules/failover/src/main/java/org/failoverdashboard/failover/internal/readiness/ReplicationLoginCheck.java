@@ -88,7 +88,8 @@ final class ReplicationLoginCheck {
             && result.status() != Status.UNVERIFIED
             && !isOlderThan(result, MAX_AGE)
             && HostCheck.streamingLogin(hosts.checks(), standby, source).isEmpty()) {
-          String detail = result.status() == Status.FAILED ? "its PostgreSQL log has the error" : "";
+          String detail =
+              result.status() == Status.FAILED ? "its PostgreSQL log has the error" : "";
           checks.add(
               new HostCheck(
                   standby.name(), Subject.STREAMING_LOGIN, source.name(), result.status(), detail));
@@ -129,7 +130,8 @@ final class ReplicationLoginCheck {
 
   private boolean runIfDue(ServerInspection standby, ServerInspection source, Duration maxAge) {
     Login login = new Login(standby.node(), source.node());
-    List<Fact> servers = Stream.concat(standby.all(Kind.DATABASE), source.all(Kind.DATABASE)).toList();
+    List<Fact> servers =
+        Stream.concat(standby.all(Kind.DATABASE), source.all(Kind.DATABASE)).toList();
     Result last = results.get(login);
     if (last != null
         && last.servers().equals(servers)

@@ -20,7 +20,9 @@ final class RolesFunctions {
           if (row.getBoolean(1)) {
             return Optional.of(NodeSetupScript.ROLES_SQL.split("\\$" + function + "\\$", -1)[1]);
           }
-          return row.getBoolean(2) ? Optional.of("select failover_act." + function + "()") : Optional.empty();
+          return row.getBoolean(2)
+              ? Optional.of("select failover_act." + function + "()")
+              : Optional.empty();
         });
   }
 }

@@ -22,8 +22,9 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
- * Finds unlogged tables with data, which a promotion empties. It connects only to the databases that
- * roles.sql finds such files in, or else to all. It runs in the background and before a switchover.
+ * Finds unlogged tables with data, which a promotion empties. It connects only to the databases
+ * that roles.sql finds such files in, or else to all. It runs in the background and before a
+ * switchover.
  */
 final class UnloggedTableFinder {
   private static final String CHECK = SwitchoverRules.UNLOGGED_RULE;

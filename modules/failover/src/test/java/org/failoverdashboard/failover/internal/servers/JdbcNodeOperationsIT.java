@@ -123,7 +123,8 @@ final class JdbcNodeOperationsIT {
   void changingUpstreamLogsNoPasswordAndKeepsLogLevel() throws Exception {
     String upstream = servers.upstream(node(other)).connection();
     Path configuration = other.server().dataDirectory().resolve("postgresql.conf");
-    Files.writeString(configuration, "primary_conninfo = '" + upstream + "'\n", StandardOpenOption.APPEND);
+    Files.writeString(
+        configuration, "primary_conninfo = '" + upstream + "'\n", StandardOpenOption.APPEND);
     execute(
         other,
         "alter system set log_statement = 'all'",

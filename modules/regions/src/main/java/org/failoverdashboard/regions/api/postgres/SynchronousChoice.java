@@ -44,8 +44,8 @@ public record SynchronousChoice(
   }
 
   /**
-   * Refuses a request for the goal {@code region} that could leave commits in one region without the
-   * user having chosen that.
+   * Refuses a request for the goal {@code region} that could leave commits in one region without
+   * the user having chosen that.
    */
   public void requireComplete(Cluster cluster) {
     if (goal != SynchronousGoal.REGION) {

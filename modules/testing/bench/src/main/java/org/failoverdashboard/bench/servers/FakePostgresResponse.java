@@ -108,7 +108,10 @@ record FakePostgresResponse(
           "SELECT 0",
           List.of(nullColumn(TEXT), nullColumn(BOOL), nullColumn(TEXT), nullColumn(INT4)));
 
-  /** {@code PrivilegeQueries}: the user, whether ALTER SYSTEM is allowed, and at most so many rights. */
+  /**
+   * {@code PrivilegeQueries}: the user, whether ALTER SYSTEM is allowed, and at most so many
+   * rights.
+   */
   private static final int PRIVILEGE_COUNT = 32;
 
   private static final FakePostgresResponse ALL_PRIVILEGES =
