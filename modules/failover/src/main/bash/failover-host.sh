@@ -9,9 +9,9 @@
 #
 # The key cannot run these; see docs/operations/guard.md:
 #
-#   failover-host PORT guard                   the service that fences a primary, and lifts that fence
+#   failover-host PORT guard                   the service that fences a primary, and removes that fence
 #   failover-host PORT before-start            fences a primary that is about to start
-#   failover-host PORT unfence                 lifts the guard's fence
+#   failover-host PORT unfence                 removes the guard's fence
 set -euo pipefail
 PATH=$PATH:/usr/sbin:/sbin
 self=$(readlink -f "$0")

@@ -2440,7 +2440,7 @@ replace_data() {
 ### Generated from src/main/rejoin/guard.sh by assemble.sh
 # The guard, which failover-host runs: fences a primary that may have been replaced. See docs/operations/guard.md.
 #
-#   fence           none | guard | other (that of an instance, which the guard never lifts)
+#   fence           none | guard | other (that of an instance, which the guard never removes)
 #   role            primary | standby; not set while the server is stopped, starting or stopping
 #   synchronous     without the fence, commits wait for a standby
 #   confirmed       enough synchronous standbys have the WAL that the server had at the previous poll
@@ -2451,13 +2451,13 @@ replace_data() {
 #   later_peer      a node that was seen on a later timeline since the fence was written
 #   successor       such a node that accepts writes
 #   expired         the server has run with the fence for GUARD_SECONDS
-#   overruled       an instance or a user lifted the fence, although its cause remains
+#   overruled       an instance or a user removed the fence, although its cause remains
 
 : "${port:=}" "${PEERS:=}" "${OWN_ADDRESS:=}" # set by failover-host and its settings
 guard_marker='failover-dashboard: nobody, guard'
 stall_seconds=3
 
-# Sets action (fence, keep, lift or none) and its reason.
+# Sets action (fence, keep, unfence or none) and its reason.
 choose_guard_action() {
   if is fence none && is role primary && ! has contact && ! has overruled; then
     if has successor && ! has streaming; then
@@ -2470,17 +2470,17 @@ choose_guard_action() {
   elif ! is fence guard || ! has role; then
     choose none ''
   elif is role standby; then
-    choose lift 'the server is a standby'
+    choose unfence 'the server is a standby'
   elif has later_peer; then
     choose keep "${fact[later_peer]} is on a later timeline, and may have replaced this server"
   elif has confirmed; then
-    choose lift 'the synchronous standbys stream from this server'
+    choose unfence 'the synchronous standbys stream from this server'
   elif has all_peers && has streaming; then
-    choose lift 'no other node was promoted, and a standby streams from this server'
+    choose unfence 'no other node was promoted, and a standby streams from this server'
   elif has synchronous; then
     choose keep 'no commit could complete without the synchronous standbys'
   elif has expired; then
-    choose lift "no node that responded within $GUARD_SECONDS s was promoted"
+    choose unfence "no node that responded within $GUARD_SECONDS s was promoted"
   else
     choose keep "a node that does not respond or stream may have replaced this server; waiting up to $GUARD_SECONDS s"
   fi
@@ -2494,7 +2494,7 @@ fence_kind() {
   if [[ $text == *"$guard_marker"* ]]; then fact[fence]=guard; elif is_fence "$text"; then fact[fence]=other; else fact[fence]=none; fi
 }
 
-# Filter that adds the fence in the form of FencingStandbyNames.java, so that an instance can lift it.
+# Filter that adds the fence in the form of FencingStandbyNames.java, so that an instance can remove it.
 with_guard_fence() { # SYNCHRONOUS_COMMIT SYNCHRONOUS_STANDBY_NAMES
   local lines marker=$guard_marker replaced=synchronous_standby_names previous=unset
   lines=$(cat)
@@ -2512,7 +2512,7 @@ with_guard_fence() { # SYNCHRONOUS_COMMIT SYNCHRONOUS_STANDBY_NAMES
 waits_for_standby() { [[ $1 =~ ^(on|remote_write|remote_apply)$ ]]; }
 
 # $state.guard holds the standbys that commits would wait for, and then any peer that was seen on a later timeline.
-# Lifting the fence makes a server writable, so one that its owner made read-only gets none.
+# Removing the fence makes a server writable, so one that its owner made read-only gets none.
 write_guard_fence() {
   local level names list=''
   fence_kind
@@ -2523,7 +2523,7 @@ write_guard_fence() {
 }
 
 # Asking the peers takes seconds, in which an instance may have written its own fence.
-lift_guard_fence() {
+remove_guard_fence() {
   local decided_on=${fact[fence]}
   fence_kind
   is fence "$decided_on" && edit_settings without_fence && remove "$state.guard" && signal_server HUP
@@ -2540,7 +2540,7 @@ unfence() {
   case ${fact[fence]} in
     none) echo 'The server is not fenced.' ;;
     other) refuse 'Failover Dashboard fenced this server. Rejoin it, or select it as the primary on the cluster page.' 1 ;;
-    guard) lift_guard_fence && echo 'The fence was lifted.' ;;
+    guard) remove_guard_fence && echo 'The fence was removed.' ;;
   esac
 }
 
@@ -2588,7 +2588,7 @@ close_session() {
   session=''
 }
 
-# A client that cancels its wait for a standby is told that the commit succeeded. Behind the fence, that session is
+# A client that cancels its wait for a standby gets a success for its commit. Behind the fence, that session is
 # ended instead, and gets an error.
 poll_statement() {
   local names="current_setting('synchronous_standby_names')" waiting='count(*)'
@@ -2659,14 +2659,14 @@ examine_guarded_server() {
   ((now - fenced_since < GUARD_SECONDS)) || fact[expired]=yes
 }
 
-# Handles a fence that was lifted or replaced by someone else.
+# Handles a fence that was removed or replaced by someone else.
 follow_fence() {
   if is fence guard; then
     was_fenced=yes
   elif has role && [[ -n $was_fenced || -e $state.guard ]]; then
     was_fenced='' most_instances=0 fact[overruled]=yes
     # A user who only replaced synchronous_standby_names expects writes too.
-    if is fence none && [ -e "$state.guard" ]; then lift_guard_fence; else remove "$state.guard"; fi
+    if is fence none && [ -e "$state.guard" ]; then remove_guard_fence; else remove "$state.guard"; fi
   elif has contact || { [ "$progressed" = "$now" ] && ! has successor; }; then
     fact[overruled]=''
   fi
@@ -2678,7 +2678,7 @@ guard() {
   mapfile -t peers < <(other_peers)
   exec 8>>"$state.guard-lock" {idle}<> <(:)
   flock -w 5 8 || refuse 'the guard is already running' 1
-  # A failed step must not end the guard, because only the guard or an instance lifts its fence.
+  # A failed step must not end the guard, because only the guard or an instance removes its fence.
   set +e
   trap : PIPE
   IFS=. read -r fenced_since _ </proc/uptime
@@ -2695,7 +2695,7 @@ guard() {
     choose_guard_action
     case $action in
       fence) ((${#peers[@]} > 0)) && write_guard_fence && echo "Fenced the server, because $reason." ;;
-      lift) lift_guard_fence && was_fenced='' && echo "Lifted the fence, because $reason." ;;
+      unfence) remove_guard_fence && was_fenced='' && echo "Removed the fence, because $reason." ;;
       keep) [ "$reason" = "$last_reason" ] || echo "The server stays fenced, because $reason. To override that, run: failover-host $port unfence" ;;
     esac
     last_reason=$reason

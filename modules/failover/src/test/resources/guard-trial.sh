@@ -66,7 +66,7 @@ restores_its_settings() {
     await is_writable
     [ "$(settings)" = "$before" ] || fail "the settings changed after $setting: $(settings)"
   done
-  [ "$(grep -c Lifted guard.log)" = 5 ] || fail 'a start was not fenced'
+  [ "$(grep -c Removed guard.log)" = 5 ] || fail 'a start was not fenced'
 }
 
 replaced_primary_starts_fenced() {
@@ -142,7 +142,7 @@ keeps_other_fences() {
   await streams 2
   sleep 3
   require_fenced
-  ! "${host_command[@]}" unfence || fail "an instance's fence was lifted"
+  ! "${host_command[@]}" unfence || fail "an instance's fence was removed"
 }
 
 "$1"

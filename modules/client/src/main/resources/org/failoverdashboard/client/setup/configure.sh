@@ -157,7 +157,7 @@ configure_sudo() {
 }
 
 # The server's unit only wants the guard, and ignores its failures. A fence is written only while the service that can
-# lift it is running.
+# remove it is running.
 configure_guard() {
   local output
   [ -n "$unit" ] || return 0

@@ -162,7 +162,7 @@ release_guard() {
   if as_owner grep -qs 'failover-dashboard: nobody, guard' "$data/postgresql.auto.conf"; then
     if [ -n "$(as_owner sed -n 2p "$state.guard" 2>/dev/null)" ]; then
       stays "The fence, because another node may have replaced this primary ($data/postgresql.auto.conf)"
-    elif change "Lift the guard's fence"; then
+    elif change "Remove the guard's fence"; then
       bash /usr/local/bin/failover-host "$PORT" unfence >/dev/null
     fi
   fi

@@ -151,13 +151,13 @@ public final class FencingStandbyNames {
         && isFencingValue(state.synchronousStandbyNames());
   }
 
-  /** Whether the guard on its host has fenced the server, and can lift that fence by itself. */
+  /** Whether the guard on its host has fenced the server, and can remove that fence by itself. */
   public static boolean isFencedByGuard(ServerState state) {
     return isFenced(state) && isGuardValue(state.synchronousStandbyNames());
   }
 
   /**
-   * Returns the standbys that commits wait for, also after the guard has lifted its fence. It may
+   * Returns the standbys that commits wait for, also after the guard has removed its fence. It may
    * do that while no instance can see the server.
    */
   static String withoutGuardFence(String names) {

@@ -40,7 +40,7 @@ public final class RuleTable {
   /** The rule for a cluster in which no node accepts writes. */
   public static final String NO_PRIMARY_RULE = "no-primary";
 
-  /** The rule that lifts the fence of a host's guard. */
+  /** The rule that removes the fence of a host's guard. */
   public static final String GUARD_FENCE_RULE = "guard-fence";
 
   /** The rule for a manual failover of a primary that is out of disk space or transaction IDs. */
@@ -194,7 +194,7 @@ public final class RuleTable {
                   GUARD_FENCE_RULE,
                   "the guard on its host has fenced the published primary, and no other node"
                       + " was promoted",
-                  RuleTable::mayLiftGuardFence,
+                  RuleTable::mayRemoveGuardFence,
                   DecisionOutcome.RELEASE,
                   "the guard fences a primary at each start, because it may have been replaced")
               .withReason(facts ->
@@ -441,7 +441,7 @@ public final class RuleTable {
   }
 
   /** A node that accepted writes alongside the primary is a separate copy, not its successor. */
-  private static boolean mayLiftGuardFence(DecisionFacts facts) {
+  private static boolean mayRemoveGuardFence(DecisionFacts facts) {
     ClusterObservations observations = facts.snapshot().observations();
     return facts.diagnosedWithoutFailover(Kind.NO_PRIMARY)
         && observations

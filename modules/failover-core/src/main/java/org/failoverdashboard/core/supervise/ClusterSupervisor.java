@@ -368,7 +368,7 @@ public final class ClusterSupervisor {
       case FENCE -> primaryReconciler.fence(snapshot, decision, leaseToken);
       case RELEASE -> {
         if (decision.rule().equals(RuleTable.GUARD_FENCE_RULE)) {
-          primaryReconciler.liftGuardFence(snapshot, decision);
+          primaryReconciler.removeGuardFence(snapshot, decision);
         } else {
           primaryReconciler.release(snapshot, decision, leaseToken);
         }

@@ -218,7 +218,7 @@ public final class PrimaryReconciler {
   }
 
   /** Unfences the published primary, once the control database confirms that no failover runs. */
-  void liftGuardFence(DecisionSnapshot snapshot, Decision decision) throws InterruptedException {
+  void removeGuardFence(DecisionSnapshot snapshot, Decision decision) throws InterruptedException {
     if (!supervisorContext.leadership().leading() || retry.isBackingOff()) {
       return;
     }
@@ -240,7 +240,7 @@ public final class PrimaryReconciler {
               decision.reason(),
               Map.of("node", primary.name(), "rule", decision.rule()));
     } catch (NodeOperationException | FailoverLogException error) {
-      supervisorContext.errors().failed("lift the guard's fence", error);
+      supervisorContext.errors().failed("remove the guard's fence", error);
       retry.backOff();
     }
     supervisorContext.monitors().probeNow(cluster.id(), List.of(primary), PROBE_TIMEOUT);

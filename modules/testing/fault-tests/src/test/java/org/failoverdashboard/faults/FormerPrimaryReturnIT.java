@@ -57,7 +57,7 @@ class FormerPrimaryReturnIT {
 
   @Test
   @Tag("core")
-  void liftsGuardFenceOnlyOnThePublishedPrimary() throws SQLException {
+  void removesGuardFenceOnlyOnThePublishedPrimary() throws SQLException {
     try (FaultLab lab = FaultLab.plan().instances("one").start(directory)) {
       LabNode primary = lab.primary();
       String names = FaultLab.queryText(primary, STANDBY_NAMES_SQL);
@@ -65,7 +65,7 @@ class FormerPrimaryReturnIT {
 
       writeGuardFence(lab, primary, names);
 
-      lab.await("the lift", () -> !lab.emittedEvents("cluster.primary_unfenced").isEmpty());
+      lab.await("the fence is removed", () -> !lab.emittedEvents("cluster.primary_unfenced").isEmpty());
       assertThat(FaultLab.queryText(primary, STANDBY_NAMES_SQL)).isEqualTo(names);
       lab.setClusterPaused(false);
       lab.awaitWrite();

@@ -62,7 +62,7 @@ public record NodeSetupScript(String sql, String hba, String command, boolean in
   private static String loadRolesSql() {
     return Resources.text(NodeSetupScript.class, "roles.sql")
         .lines()
-        .filter(line -> !line.isBlank() && !line.startsWith("--"))
+        .filter(line -> !line.isBlank() && !line.strip().startsWith("--"))
         .collect(Collectors.joining("\n"));
   }
 }
