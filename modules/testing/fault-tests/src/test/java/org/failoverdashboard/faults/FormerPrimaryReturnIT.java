@@ -65,7 +65,8 @@ class FormerPrimaryReturnIT {
 
       writeGuardFence(lab, primary, names);
 
-      lab.await("the fence is removed", () -> !lab.emittedEvents("cluster.primary_unfenced").isEmpty());
+      lab.await(
+          "the fence is removed", () -> !lab.emittedEvents("cluster.primary_unfenced").isEmpty());
       assertThat(FaultLab.queryText(primary, STANDBY_NAMES_SQL)).isEqualTo(names);
       lab.setClusterPaused(false);
       lab.awaitWrite();

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
 import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
 import org.failoverdashboard.common.postgres.Sql;
@@ -20,6 +22,7 @@ import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tests whether {@code ALTER SYSTEM} works on a server. The privilege is not enough: the file is
@@ -30,6 +33,12 @@ final class AlterSystemCheck {
   /** A test can collide with that of another instance, so one failure is not reported. */
   private static final int REPORTED_FAILURES = 2;
 
+  /**
+   * Tests that run at the same time see each other, and a failed test makes a cluster not ready.
+   */
+  private static final int COLLISION_RETRIES = 4;
+
+  private static final Duration MAX_RETRY_DELAY = Duration.ofMillis(100);
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
 
   /**
@@ -124,11 +133,11 @@ final class AlterSystemCheck {
   }
 
   private static List<Fact> testAlterSystem(Connection connection) throws SQLException {
-    String statement =
-        Sql.first(
-            connection,
-            NO_OP_STATEMENT_SQL,
-            row -> AlterSystem.statement("primary_slot_name", row.getString(1)));
+    String statement = noOpStatement(connection);
+    for (int i = 0; statement == null && i < COLLISION_RETRIES; i++) {
+      LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(MAX_RETRY_DELAY.toNanos()));
+      statement = noOpStatement(connection);
+    }
     if (statement == null) {
       if (text(connection, HUNG_SESSION_SQL).equals("t")) {
         return List.of(
@@ -147,6 +156,13 @@ final class AlterSystemCheck {
       String message = String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
       return List.of(new Fact(Kind.UNWRITTEN_SETTING, message, "", ""));
     }
+  }
+
+  private static @Nullable String noOpStatement(Connection connection) throws SQLException {
+    return Sql.first(
+        connection,
+        NO_OP_STATEMENT_SQL,
+        row -> AlterSystem.statement("primary_slot_name", row.getString(1)));
   }
 
   /** Connection exceptions and operator interventions: these say nothing about the file. */
