@@ -665,7 +665,7 @@ final class JdbcNodeOperationsIT {
 
   @Test
   void nodeOperationsWorkWithoutPlpgsql() throws Exception {
-    execute(oldPrimary, "drop extension plpgsql");
+    execute(oldPrimary, "drop extension plpgsql cascade");
     assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
     oldPrimary.server().stop(StopMode.FAST);
 
