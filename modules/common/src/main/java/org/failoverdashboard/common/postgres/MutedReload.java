@@ -1,6 +1,7 @@
 package org.failoverdashboard.common.postgres;
 
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.failoverdashboard.common.time.SystemTime;
@@ -103,7 +104,10 @@ public final class MutedReload {
         "reset " + LEVEL_SETTING);
   }
 
+  /** As one simple query, the statements would form a transaction, which ALTER SYSTEM refuses. */
   private static void executeTogether(Connection server, String... statements) throws SQLException {
-    Sql.execute(server, String.join(";\n", statements));
+    try (PreparedStatement statement = server.prepareStatement(String.join(";\n", statements))) {
+      statement.execute();
+    }
   }
 }

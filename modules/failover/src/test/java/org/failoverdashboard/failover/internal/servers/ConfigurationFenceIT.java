@@ -248,7 +248,7 @@ final class ConfigurationFenceIT extends OldPrimary {
         """
         create view pglogical.pg_stat_activity as
         select datid, datname, pid, usesysid, usename, application_name, backend_xid, wait_event,
-               query, query_start, backend_start,
+               query, query_start, backend_start, client_addr,
                case when application_name like 'pglogical apply %' then application_name
                  else backend_type end as backend_type
         from pg_catalog.pg_stat_activity
