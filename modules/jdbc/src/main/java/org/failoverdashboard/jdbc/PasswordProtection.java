@@ -6,7 +6,7 @@ import org.postgresql.util.PSQLState;
 
 /**
  * Keeps the driver from sending a password in clear text to a server whose identity it has not
- * verified. Whoever answers at a server's address could otherwise just ask for it.
+ * verified. An impostor at a server's address could otherwise request it.
  */
 public final class PasswordProtection {
   /** Allows every other method, including none, which is what trust and certificates use. */

@@ -81,7 +81,7 @@ public final class MutedReload {
         row -> row.getString(1));
   }
 
-  /** A session is told to reload only after the postmaster has. */
+  /** A session reloads only after the postmaster has. */
   private static void awaitReload(Connection server, String conninfo) throws SQLException {
     Time time = new SystemTime();
     long startNanos = time.nanoTime();
