@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import org.failoverdashboard.common.postgres.AlterSystem;
 import org.failoverdashboard.common.postgres.FileSettingsSql;
@@ -38,7 +37,10 @@ final class AlterSystemCheck {
    */
   private static final int COLLISION_RETRIES = 4;
 
-  private static final Duration MAX_RETRY_DELAY = Duration.ofMillis(100);
+  /** From 10 to 100 ms. It differs between sessions, so that they do not collide again. */
+  private static final String RETRY_DELAY_NANOS_SQL =
+      "select (1 + pg_backend_pid() % 10) * 10000000";
+
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
 
   /**
@@ -135,7 +137,7 @@ final class AlterSystemCheck {
   private static List<Fact> testAlterSystem(Connection connection) throws SQLException {
     String statement = noOpStatement(connection);
     for (int i = 0; statement == null && i < COLLISION_RETRIES; i++) {
-      LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(MAX_RETRY_DELAY.toNanos()));
+      LockSupport.parkNanos(Long.parseLong(text(connection, RETRY_DELAY_NANOS_SQL)));
       statement = noOpStatement(connection);
     }
     if (statement == null) {
